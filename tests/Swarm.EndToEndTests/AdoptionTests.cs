@@ -105,7 +105,7 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains(
             $"port: bad: {port} is in use",
             (await swarm.RunAsync("agent", "doctor", "--name", "a", "--port", port, "-o", "table")).Error);
-        string own = File.ReadAllText($"{Path.GetDirectoryName(swarm.Home.SocketOf("a"))}/port").Trim();
+        string own = File.ReadAllText($"{swarm.Home.StateOf("a")}/port").Trim();
         Assert.Contains(
             $"{own} is in use, as it should be",
             (await swarm.RunAsync("agent", "doctor", "--name", "a", "--port", own, "-o", "json")).Output);
