@@ -183,9 +183,10 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
 
         await swarm["b"].KillHostAsync();
         await Until.HoldsAsync(
-            async () => (await swarm.RunAsync("campaign", "list")).AssertSuccess().Error.Contains("may be outdated"),
+            async () => (await swarm.RunAsync("campaign", "show", id)).AssertSuccess().Error.Contains("be outdated"),
             Replicas.Timeout,
             "a says that it is cut off");
+        Assert.Contains("may be outdated", (await swarm.RunAsync("campaign", "list")).AssertSuccess().Error);
         (await swarm.RunAsync("campaign", "show", "new")).AssertRefused(Sdk.ExitCode.NotFound, "ask another too");
     }
 

@@ -391,7 +391,8 @@ internal sealed class ControlService(
         ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
         ReplayAsync(context, async (caller, token) =>
         {
-            bool isOutdated = campaign is not null && !await barrier.WaitAsync(campaign.Selector, token);
+            bool isOutdated = campaign is not null
+                && (!await barrier.WaitAsync(campaign.Selector, token) || await barrier.IsCutOffAsync(token));
             if (isOutdated)
             {
                 context.GetHttpContext().Response.Headers[Protocol.WireProtocol.OutdatedHeader] = "1";

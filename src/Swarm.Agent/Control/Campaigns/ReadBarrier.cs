@@ -14,7 +14,12 @@ internal sealed class ReadBarrier(
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
 
+    // Requests for a known id come by the thousand, so they share one question to the broker for this long.
+    private static readonly TimeSpan s_contactValidity = TimeSpan.FromSeconds(3);
+
     private volatile bool _hasReplayed;
+    private volatile bool _isCutOff;
+    private long _askedAt;
 
     /// <summary>Whether the agent has replayed the log since it started. It waits five seconds for that.</summary>
     internal async ValueTask<bool> HasReplayedAsync(CancellationToken cancellationToken)
@@ -26,6 +31,11 @@ internal sealed class ReadBarrier(
 
         return _hasReplayed;
     }
+
+    /// <summary>Whether the log did not answer when it was last asked, at most a few seconds ago.</summary>
+    internal async ValueTask<bool> IsCutOffAsync(CancellationToken cancellationToken) =>
+        Volatile.Read(ref _askedAt) is var at and not 0 && time.GetElapsedTime(at) < s_contactValidity
+            ? _isCutOff : await AskForEndAsync(cancellationToken) == 0;
 
     /// <summary>Replaces <c>last</c> or a name by the id that a caller means, after the wait.</summary>
     /// <returns>The selector to use and, if it fell back to another user's campaign, a clause that says so.</returns>
@@ -63,9 +73,17 @@ internal sealed class ReadBarrier(
 
         async Task CatchUpAsync(CancellationToken token)
         {
-            end = await endOfLog(token);
+            end = await AskForEndAsync(token);
             await WhenAsync(core => core.Queries.AppliedSequence >= end, token);
         }
+    }
+
+    private async Task<ulong> AskForEndAsync(CancellationToken cancellationToken)
+    {
+        ulong end = await endOfLog(cancellationToken);
+        _isCutOff = end == 0;
+        Volatile.Write(ref _askedAt, time.GetTimestamp());
+        return end;
     }
 
     private Task<bool> WhenAsync(Func<AgentCore, bool> condition, CancellationToken cancellationToken) =>
