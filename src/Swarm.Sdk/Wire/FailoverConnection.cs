@@ -254,7 +254,15 @@ internal sealed class FailoverConnection : IDisposable
             {
                 if (!RpcErrors.IsUnreachable(failure))
                 {
-                    throw RpcErrors.Of(failure, AddressesTried(tries));
+                    // The agent may have been cut off from the log during the call.
+                    SwarmException refusal = RpcErrors.Of(failure, AddressesTried(tries));
+                    if (refusal.Code == ErrorCode.BrokerUnavailable && tries < _addresses.Length
+                        && await PreferLogAsync(cancellationToken).ConfigureAwait(false) != used)
+                    {
+                        continue;
+                    }
+
+                    throw refusal;
                 }
 
                 starting ??= RpcErrors.IsStarting(failure) ? failure : null;

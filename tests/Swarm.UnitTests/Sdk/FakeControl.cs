@@ -136,7 +136,7 @@ public sealed class FakeControl : IAsyncDisposable
     public bool IsStarting { get; set; }
 
     /// <summary>Whether <c>PoolStatus</c> says that the log is available.</summary>
-    public bool ReachesLog { get; set; } = true;
+    public Func<bool> ReachesLog { get; set; } = () => true;
 
     /// <summary>Whether a watch stays open after the last change.</summary>
     public bool FallsSilent { get; set; }
@@ -296,7 +296,7 @@ public sealed class FakeControl : IAsyncDisposable
             WriteAllAsync(fake.WatchAsync(request, context.CancellationToken), responseStream);
 
         public override Task<PoolStatusReply> PoolStatus(PoolStatusRequest request, ServerCallContext context) =>
-            Task.FromResult(new PoolStatusReply { Replicas = new(), IsAvailable = fake.ReachesLog });
+            Task.FromResult(new PoolStatusReply { Replicas = new(), IsAvailable = fake.ReachesLog() });
 
         public override Task<CancelCampaignReply> CancelCampaign(
             CancelCampaignRequest request, ServerCallContext context) =>

@@ -70,13 +70,27 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     [InlineData(false, false, "behind")]
     public async Task A_client_leaves_its_agent_only_for_one_that_reaches_the_log(bool first, bool second, string used)
     {
-        (_behind.ReachesLog, _ahead.ReachesLog) = (first, second);
+        (_behind.ReachesLog, _ahead.ReachesLog) = (() => first, () => second);
         using SwarmClient client = SwarmClient.Connect(
             [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
 
         await client.ListCampaignsAsync();
 
         Assert.Equal(used, Assert.Single([_behind, _ahead], one => one.Calls.Contains("ListCampaigns")).Name);
+    }
+
+    [Fact]
+    public async Task A_call_is_repeated_elsewhere_if_its_agent_was_cut_off_meanwhile()
+    {
+        _behind.Refusal = Swarm.Model.ErrorCode.BrokerUnavailable;
+        _behind.ReachesLog = () => !_behind.Calls.Contains("ListCampaigns");
+        using SwarmClient client = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        client.Connection.LogReach!.Interval = TimeSpan.Zero;
+
+        await client.ListCampaignsAsync();
+
+        Assert.All([_behind, _ahead], one => Assert.Contains("ListCampaigns", one.Calls));
     }
 
     [Fact]
@@ -92,7 +106,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         Task<List<long>> numbers = NumbersAsync(client, 0);
         await _behind.Watched.Task;
 
-        _behind.ReachesLog = false;
+        _behind.ReachesLog = () => false;
 
         Assert.Equal([1, 2], await numbers);
     }
