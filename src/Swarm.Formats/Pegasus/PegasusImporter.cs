@@ -190,6 +190,21 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
                 _diagnostics.Suggest(site, sites) + "add it to sites.yml");
         }
 
+        // The properties may serve other workflows too, so this is no error.
+        string[] known =
+        [
+            .. sites, PhysicalFile.LocalSite, ProgramResolver.DefaultSite, .. context.Options.Sites.Keys,
+            .. scope.Catalogs.SiteOverrides.Keys,
+        ];
+        foreach (string site in context.Options.Plugins?.Keys.Except(known) ?? [])
+        {
+            string key = BatchMapping.PluginPrefix + site;
+            _diagnostics.Caution(
+                scope.Catalogs.Properties[key].At,
+                $"no catalog has the site of {Diagnostics.Quote(key)}; {_diagnostics.Suggest(site, known)}"
+                + "add it to sites.yml");
+        }
+
         foreach (string image in options.Images.Keys.Except(catalogs.SelectMany(catalog => catalog.Containers.Values)
             .SelectMany(container => new[] { container.Name, container.Image.Copies[0].Pfn })))
         {

@@ -123,6 +123,12 @@ public sealed class PegasusSiteTests : IDisposable
 
         _folder.Write("pegasus.properties", "swarm.plugin.condorpool = shell");
         Assert.Equal("shell", Describe(_folder.Import(Jobs).Activities[0]));
+        _folder.AssertWarnings();
+
+        _folder.Write("pegasus.properties", "swarm.plugin.condorpol = shell");
+        _folder.Import(Jobs);
+        _folder.AssertWarnings(
+            "pegasus.properties:1: no catalog has the site of 'swarm.plugin.condorpol'; did you mean 'condorpool'?");
 
         _folder.Write("pegasus.properties", "condor.grid_resource = batch sge");
         _folder.AssertErrors(Jobs, "pegasus.properties:1: the batch system of the site 'condorpool' is 'sge'");
