@@ -74,9 +74,12 @@ internal sealed class LogStreams(
     internal async Task<StreamState> StateAsync(CancellationToken cancellationToken) =>
         (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
 
-    /// <summary>The log's last sequence; 0 if a replica without a leader answers from its own copy.</summary>
-    internal async Task<ulong> EndAsync(CancellationToken cancellationToken) =>
-        await InfoOfAsync(subjects.Stream, cancellationToken) is var info && LacksLeader(info) ? 0 : info.State.LastSeq;
+    /// <summary>The log's last sequence; 0 if the server that answers may have an outdated copy.</summary>
+    internal async Task<ulong> EndAsync(CancellationToken cancellationToken)
+    {
+        StreamInfo info = await InfoOfAsync(subjects.Stream, cancellationToken);
+        return LacksLeader(info) || LacksMajority(info) ? 0 : info.State.LastSeq;
+    }
 
     /// <summary>
     /// The payload of a stored message, from the stream's leader; null when there is no such message.
@@ -130,6 +133,10 @@ internal sealed class LogStreams(
 
     private static bool LacksLeader(StreamInfo info) =>
         info.Config.NumReplicas > 1 && info.Cluster?.Leader is null or "";
+
+    // A leader that is cut off steps down only after up to 20 s, long after the others have elected a new one.
+    private static bool LacksMajority(StreamInfo info) =>
+        info.Cluster?.Replicas is { } followers && 2 * (followers.Count(IsOnline) + 1) <= followers.Count + 1;
 
     // The server flags a crashed peer only after minutes. A peer answers every second; zero means that it never has.
     private static bool IsOnline(PeerInfo peer) => !peer.Offline && peer.Active.TotalSeconds is > 0 and < 5;

@@ -38,6 +38,38 @@ public sealed class LogStreamsTests : ExternalBrokerTestBase
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_leader_that_has_not_heard_from_a_majority_does_not_know_the_end_of_the_log()
+    {
+        NatsServer server = await ServerAsync(NoJetStream);
+        int[] silences = [];
+        _ = await RespondAsync(server, "$JS.API.STREAM.INFO.*", _ => $$"""
+            {"config":{"name":"log","num_replicas":{{silences.Length + 1}} },"state":{"last_seq":7},
+             "cluster":{"leader":"a","replicas":[
+               {{string.Join(',', silences.Select(s => $$"""{"name":"b","current":true,"active":{{s}}000000000}"""))}}
+            ]} }
+            """);
+        BrokerAccess access = BrokerClients.AccessTo(server.Url);
+        LogStreams streams = new(
+            Keep(await BrokerClients.OpenAsync(access, Alice)),
+            new PoolOptions(),
+            new LogLocation(access, "s1", Alice),
+            new LogSubjects("s1"),
+            NullLogger.Instance);
+
+        Assert.Equal(7UL, await EndAsync());
+        Assert.Equal(7UL, await EndAsync(1, 6));
+        Assert.Equal(0UL, await EndAsync(6, 6));
+        Assert.Equal(7UL, await EndAsync(1, 1, 6, 6));
+        Assert.Equal(0UL, await EndAsync(1, 6, 6, 6));
+
+        Task<ulong> EndAsync(params int[] secondsSinceHeard)
+        {
+            silences = secondsSinceHeard;
+            return streams.EndAsync(Ct);
+        }
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_broker_that_drops_a_stream_setting_is_refused()
     {
         NatsServer server = await ServerAsync(NoJetStream);
