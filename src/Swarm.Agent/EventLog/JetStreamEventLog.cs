@@ -79,7 +79,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     internal StateBlobStore StateBlobs { get; }
 
-    internal MoveRetry DespiteMove => new(() => _location.Broker.IsMoving?.Invoke() == true, _time);
+    internal UploadRetry UploadRetry => new(() => _location.Broker.IsMoving?.Invoke() == true, _time);
 
     internal UploadLeases Leases { get; }
 

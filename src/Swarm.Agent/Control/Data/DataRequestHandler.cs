@@ -215,7 +215,7 @@ internal sealed class DataRequestHandler(
 
     private ValueTask<V1.PutReply> ReceiptForAsync(
         Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken) =>
-        eventLog.DespiteMove.RunAsync(
+        eventLog.UploadRetry.RunAsync(
             () => LeaseAndStoreAsync(digest, sizeBytes, campaign, cancellationToken), cancellationToken);
 
     // The lease comes first, so that a garbage collection that does not see it has already hidden the broker's copy.

@@ -3,12 +3,15 @@ using Polly.Retry;
 
 namespace Swarm.Agent.EventLog;
 
-/// <summary>Repeats a write that fails while the log moves to its first replicas, as it may at any time.</summary>
-internal sealed class MoveRetry(Func<bool> isMoving, TimeProvider time)
+/// <summary>
+/// Repeats the writes of an upload for as long as a submission would wait: while the broker does not answer, as in an
+/// election, or is closed because the log moves to its first replicas.
+/// </summary>
+internal sealed class UploadRetry(Func<bool> isMoving, TimeProvider time)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(45);
 
-    /// <exception cref="SwarmException">The write failed for another reason, or the move takes too long.</exception>
+    /// <exception cref="SwarmException">The write failed for another reason, or the wait is too long.</exception>
     internal ValueTask<T> RunAsync<T>(Func<Task<T>> write, CancellationToken cancellationToken)
     {
         (long began, bool hasMoved) = (time.GetTimestamp(), isMoving());
@@ -16,8 +19,11 @@ internal sealed class MoveRetry(Func<bool> isMoving, TimeProvider time)
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder().Handle<SwarmException>(failure =>
-                    failure.Code is ErrorCode.PoolFull or ErrorCode.BrokerUnavailable
-                    && (hasMoved |= isMoving()) && time.GetElapsedTime(began) < s_limit),
+                {
+                    hasMoved |= isMoving();
+                    return time.GetElapsedTime(began) < s_limit
+                        && (failure.Code, hasMoved) is (ErrorCode.BrokerUnavailable, _) or (ErrorCode.PoolFull, true);
+                }),
                 Delay = TimeSpan.FromMilliseconds(500),
                 MaxRetryAttempts = int.MaxValue,
             })
