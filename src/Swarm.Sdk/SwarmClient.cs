@@ -77,7 +77,7 @@ public sealed class SwarmClient : IDisposable
     public async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken = default)
     {
         await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        return await new FileUploader(_link).PutAsync(content, "", null, cancellationToken).ConfigureAwait(false);
+        return await new FileUploader(_link).PutAsync(content, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Plans a campaign without running it. If it resumes another, the plan says what is reused.</summary>
@@ -548,7 +548,7 @@ public sealed class SwarmClient : IDisposable
                 + "add NAME FILE --watch AGENT://FOLDER'.");
         }
 
-        // Uploads do not fail over. Without any, this call only tells a swarm that is down from a lost reply.
+        // This call tells a swarm that is down from a lost reply, and spares uploads to an agent that is starting.
         if (frozen.Files.Count > 0 || !_link.HasJustAnswered)
         {
             await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);

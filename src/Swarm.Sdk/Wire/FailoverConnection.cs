@@ -106,6 +106,48 @@ internal sealed class FailoverConnection : IDisposable
         CallAsync(
             method, request, s_callTimeout, [], clause => throw CampaignFallback.RefusalOf(clause), cancellationToken);
 
+    /// <summary>
+    /// Does work at the agent in use, whose index it is given, and repeats it at another if that one is unreachable or
+    /// cut off from the log.
+    /// </summary>
+    /// <exception cref="SwarmException">No agent is reachable, or a call is refused.</exception>
+    internal async Task<T> WithFailoverAsync<T>(Func<int, Task<T>> work, CancellationToken cancellationToken)
+    {
+        await PreferLogAsync(cancellationToken).ConfigureAwait(false);
+        RpcException? starting = null;
+        for (int tries = 1; ; tries++)
+        {
+            int used = Volatile.Read(ref _current);
+            try
+            {
+                return await work(used).ConfigureAwait(false);
+            }
+            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                if (!RpcErrors.IsUnreachable(failure))
+                {
+                    // The agent may have been cut off from the log during the call.
+                    SwarmException refusal = RpcErrors.Of(failure, AddressesTried(tries));
+                    if (refusal.Code == ErrorCode.BrokerUnavailable && tries < _addresses.Length
+                        && await PreferLogAsync(cancellationToken).ConfigureAwait(false) != used)
+                    {
+                        continue;
+                    }
+
+                    throw refusal;
+                }
+
+                starting ??= RpcErrors.IsStarting(failure) ? failure : null;
+                if (tries >= _addresses.Length)
+                {
+                    throw RpcErrors.Of(starting ?? failure, AddressesTried(tries));
+                }
+
+                FailOver(used);
+            }
+        }
+    }
+
     /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
     internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
@@ -179,7 +221,7 @@ internal sealed class FailoverConnection : IDisposable
     internal bool IsRemote => _addresses[CurrentIndex].Socket is null;
 
     /// <summary>The client for uploads. Over the network they have their own connection, and delay no ping.</summary>
-    internal ControlClient ForUploads => CurrentIndex is var index && _addresses[index].Socket is null
+    internal ControlClient ForUploads(int index) => _addresses[index].Socket is null
         ? new ControlClient(Channel(_uploadChannels, index, AgentChannelOptions.Bulk).Invoker) : Client(index);
 
     /// <summary>Signs a campaign as its owner; null if the user has no certificate.</summary>
@@ -225,7 +267,7 @@ internal sealed class FailoverConnection : IDisposable
         }
     }
 
-    private async Task<TReply> CallAsync<TRequest, TReply>(
+    private Task<TReply> CallAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
         TimeSpan? limit,
@@ -234,45 +276,18 @@ internal sealed class FailoverConnection : IDisposable
         CancellationToken cancellationToken)
     {
         needed = [.. needed, .. Features.UsedByRequest(request!)];
-        await PreferLogAsync(cancellationToken).ConfigureAwait(false);
-        RpcException? starting = null;
-        for (int tries = 1; ; tries++)
+        return WithFailoverAsync(AtAsync, cancellationToken);
+
+        async Task<TReply> AtAsync(int agent)
         {
-            int used = Volatile.Read(ref _current);
-            try
-            {
-                // Checked for each agent that is tried: during an upgrade the next one may be older.
-                ControlClient client = Client(used);
-                await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
-                using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
-                TReply reply = await call.ResponseAsync.ConfigureAwait(false);
-                Volatile.Write(ref _answeredAt, Time.GetTimestamp());
-                ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), onFallback);
-                return reply;
-            }
-            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                if (!RpcErrors.IsUnreachable(failure))
-                {
-                    // The agent may have been cut off from the log during the call.
-                    SwarmException refusal = RpcErrors.Of(failure, AddressesTried(tries));
-                    if (refusal.Code == ErrorCode.BrokerUnavailable && tries < _addresses.Length
-                        && await PreferLogAsync(cancellationToken).ConfigureAwait(false) != used)
-                    {
-                        continue;
-                    }
-
-                    throw refusal;
-                }
-
-                starting ??= RpcErrors.IsStarting(failure) ? failure : null;
-                if (tries >= _addresses.Length)
-                {
-                    throw RpcErrors.Of(starting ?? failure, AddressesTried(tries));
-                }
-
-                FailOver(used);
-            }
+            // Checked for each agent that is tried: during an upgrade the next one may be older.
+            ControlClient client = Client(agent);
+            await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
+            using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
+            TReply reply = await call.ResponseAsync.ConfigureAwait(false);
+            Volatile.Write(ref _answeredAt, Time.GetTimestamp());
+            ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), onFallback);
+            return reply;
         }
     }
 

@@ -5,7 +5,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Sends the files of a campaign to the agent in use, unless it has them. It does not fail over.</summary>
+/// <summary>Sends the files of a campaign, or other content, to an agent unless it has them.</summary>
 internal sealed class FileUploader(FailoverConnection link)
 {
     private const int MaxConcurrentUploads = 4;
@@ -13,7 +13,43 @@ internal sealed class FileUploader(FailoverConnection link)
     // Over the network, the time of a file of one chunk is that of its round trips.
     private const int MaxSmallRemoteUploads = 64;
 
-    internal async Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
+    /// <summary>After a failover all files are offered again, because the first agent may have the only copy.</summary>
+    internal Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken) => frozen.Files.Count == 0
+        ? Task.CompletedTask
+        : link.WithFailoverAsync(
+            async agent =>
+            {
+                await PutFilesAsync(agent, frozen, cancellationToken).ConfigureAwait(false);
+                return agent;
+            },
+            cancellationToken);
+
+    /// <summary>Sends content that belongs to no campaign. It fails over if the stream can be read again.</summary>
+    internal async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken)
+    {
+        if (content.CanSeek)
+        {
+            long start = content.Position;
+            return await link.WithFailoverAsync(
+                agent =>
+                {
+                    content.Position = start;
+                    return SendAsync(agent, content, "", null, cancellationToken);
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await SendAsync(link.CurrentIndex, content, "", null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw RpcErrors.Of(failure, link.Name);
+        }
+    }
+
+    private async Task PutFilesAsync(int agent, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         LocalFile[] files = [.. frozen.Files.DistinctBy(file => file.Carried.Digest)];
         UploadProgress? progress = LaunchRequest.OfProcess.ShowsProgress
@@ -22,36 +58,32 @@ internal sealed class FileUploader(FailoverConnection link)
         {
             ParallelOptions bound = new() { MaxDegreeOfParallelism = alike.Key, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(
-                alike, bound, (file, token) => PutFileAsync(file, frozen.Graph.Id.Text, progress, token))
+                alike, bound, (file, token) => PutFileAsync(agent, file, frozen.Graph.Id.Text, progress, token))
                 .ConfigureAwait(false);
         }
     }
-
-    /// <summary>Sends content for a campaign, or for none if its id is empty.</summary>
-    internal async Task<PutReceipt> PutAsync(
-        Stream content, string campaign, UploadProgress? progress, CancellationToken cancellationToken) =>
-        CampaignMapper.Of(await CallAsync(
-            call => Upload.PutAsync(call, content, campaign, progress, cancellationToken), cancellationToken)
-            .ConfigureAwait(false));
 
     private int ConcurrencyFor(LocalFile file) =>
         link.IsRemote && file.Carried.SizeBytes <= Upload.ChunkBytes ? MaxSmallRemoteUploads : MaxConcurrentUploads;
 
     private async ValueTask PutFileAsync(
-        LocalFile file, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
+        int agent, LocalFile file, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
     {
         Model.CarriedFile carried = file.Carried;
-        if (carried.SizeBytes >= Upload.MinAskedBytes && await CallAsync(
-            call => Upload.ConfirmAsync(call, carried.Digest, campaign, cancellationToken), cancellationToken)
-            .ConfigureAwait(false))
+        if (carried.SizeBytes >= Upload.MinAskedBytes)
         {
-            progress?.Add(carried.SizeBytes);
-            return;
+            using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, cancellationToken);
+            if (await Upload.ConfirmAsync(call, carried.Digest, campaign, cancellationToken).ConfigureAwait(false))
+            {
+                progress?.Add(carried.SizeBytes);
+                return;
+            }
         }
 
         using FileStream content = new(
             file.FullPath, FileMode.Open, FileAccess.Read, FileShare.Read, Upload.ChunkBytes, useAsync: true);
-        PutReceipt receipt = await PutAsync(content, campaign, progress, cancellationToken).ConfigureAwait(false);
+        PutReceipt receipt =
+            await SendAsync(agent, content, campaign, progress, cancellationToken).ConfigureAwait(false);
         if (receipt.Digest != carried.Digest)
         {
             throw new SwarmException(
@@ -61,18 +93,14 @@ internal sealed class FileUploader(FailoverConnection link)
         }
     }
 
-    private async Task<T> CallAsync<T>(
-        Func<AsyncClientStreamingCall<PutChunk, PutReply>, Task<T>> send, CancellationToken cancellationToken)
+    private async Task<PutReceipt> SendAsync(
+        int agent, Stream content, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
     {
-        try
-        {
-            using AsyncClientStreamingCall<PutChunk, PutReply> call =
-                link.ForUploads.Put(cancellationToken: cancellationToken);
-            return await send(call).ConfigureAwait(false);
-        }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw RpcErrors.Of(failure, link.Name);
-        }
+        using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, cancellationToken);
+        return CampaignMapper.Of(
+            await Upload.PutAsync(call, content, campaign, progress, cancellationToken).ConfigureAwait(false));
     }
+
+    private AsyncClientStreamingCall<PutChunk, PutReply> Open(int agent, CancellationToken cancellationToken) =>
+        link.ForUploads(agent).Put(cancellationToken: cancellationToken);
 }

@@ -109,7 +109,7 @@ internal sealed class PoolClient(FailoverConnection connection)
     {
         await StatusAsync(cancellationToken).ConfigureAwait(false);
         using AsyncClientStreamingCall<BackupChunk, RestoreReply> call =
-            connection.ForUploads.Restore(cancellationToken: cancellationToken);
+            connection.ForUploads(connection.CurrentIndex).Restore(cancellationToken: cancellationToken);
         try
         {
             RestoreReply reply = await Upload

@@ -93,6 +93,38 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         Assert.All([_behind, _ahead], one => Assert.Contains("ListCampaigns", one.Calls));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_upload_is_repeated_elsewhere_if_its_agent_was_cut_off_meanwhile(bool isForCampaign)
+    {
+        (_behind.Refusal, _behind.MaxPutBytes) = (Swarm.Model.ErrorCode.BrokerUnavailable, 1 << 20);
+        _behind.ReachesLog = () => !_behind.Calls.Contains("Put");
+        using SwarmClient client = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        client.Connection.LogReach!.Interval = TimeSpan.Zero;
+        byte[] bytes = new byte[3 << 20];
+        new Random(1).NextBytes(bytes);
+
+        if (isForCampaign)
+        {
+            File.WriteAllBytes(Path.Combine(_ahead.Folder.FullName, "big.bin"), bytes);
+            Swarm.Sdk.Campaign campaign =
+                new("c", id: "c1", file: Path.Combine(_ahead.Folder.FullName, "campaign.cs"));
+            campaign.Run("a", "true").Reads("big.bin");
+            using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
+            Assert.Single(_ahead.Submitted);
+        }
+        else
+        {
+            using MemoryStream content = new([0, .. bytes]) { Position = 1 };
+            await client.PutAsync(content);
+        }
+
+        Assert.Contains("Put", _behind.Calls);
+        Assert.Contains(Swarm.Model.Digest.Of(bytes), _ahead.Blobs.Keys);
+    }
+
     [Fact]
     public async Task A_watch_leaves_an_agent_that_is_cut_off_later()
     {
