@@ -75,11 +75,8 @@ internal sealed class LogStreams(
         (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
 
     /// <summary>The log's last sequence; 0 if the server that answers may have an outdated copy.</summary>
-    internal async Task<ulong> EndAsync(CancellationToken cancellationToken)
-    {
-        StreamInfo info = await InfoOfAsync(subjects.Stream, cancellationToken);
-        return LacksLeader(info) || LacksMajority(info) ? 0 : info.State.LastSeq;
-    }
+    internal async Task<ulong> EndAsync(CancellationToken cancellationToken) =>
+        await InfoOfAsync(subjects.Stream, cancellationToken) is var info && LacksLeader(info) ? 0 : info.State.LastSeq;
 
     /// <summary>
     /// The payload of a stored message, from the stream's leader; null when there is no such message.
@@ -111,7 +108,7 @@ internal sealed class LogStreams(
             : info.State.Subjects ?? new Dictionary<string, long>();
     }
 
-    /// <summary>The log's size and servers; null if a follower answered because there is no leader.</summary>
+    /// <summary>The log's size and servers; null if it has no leader that a majority follows.</summary>
     internal async Task<LogState?> DescribeAsync(CancellationToken cancellationToken)
     {
         StreamInfo info = await InfoOfAsync(subjects.Stream, cancellationToken);
@@ -132,11 +129,11 @@ internal sealed class LogStreams(
     }
 
     private static bool LacksLeader(StreamInfo info) =>
-        info.Config.NumReplicas > 1 && info.Cluster?.Leader is null or "";
+        info.Config.NumReplicas > 1 && (info.Cluster?.Leader is null or "" || LacksMajority(info.Cluster));
 
-    // A leader that is cut off steps down only after up to 20 s, long after the others have elected a new one.
-    private static bool LacksMajority(StreamInfo info) =>
-        info.Cluster?.Replicas is { } followers && 2 * (followers.Count(IsOnline) + 1) <= followers.Count + 1;
+    // A leader that is cut off steps down only after up to 20 s, but the others may elect a new one after 4 s.
+    private static bool LacksMajority(ClusterInfo cluster) => cluster.Replicas is { } followers
+        && 2 * (followers.Count(peer => IsOnline(peer) && peer.Active.TotalSeconds < 4) + 1) <= followers.Count + 1;
 
     // The server flags a crashed peer only after minutes. A peer answers every second; zero means that it never has.
     private static bool IsOnline(PeerInfo peer) => !peer.Offline && peer.Active.TotalSeconds is > 0 and < 5;

@@ -58,7 +58,7 @@ public sealed class LogStreamsTests : ExternalBrokerTestBase
 
         Assert.Equal(7UL, await EndAsync());
         Assert.Equal(7UL, await EndAsync(1, 6));
-        Assert.Equal(0UL, await EndAsync(6, 6));
+        Assert.Equal(0UL, await EndAsync(4, 4));
         Assert.Equal(7UL, await EndAsync(1, 1, 6, 6));
         Assert.Equal(0UL, await EndAsync(1, 6, 6, 6));
 
