@@ -673,8 +673,9 @@ public sealed class SwarmClient : IDisposable
         {
             return await chunks.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw RpcErrors.Of(failure, Agent);
         }
     }

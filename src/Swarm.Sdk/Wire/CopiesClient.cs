@@ -36,8 +36,9 @@ internal sealed class CopiesClient(FailoverConnection connection)
                 last = progress;
             }
         }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw RpcErrors.Of(failure, connection.Name);
         }
 

@@ -122,19 +122,13 @@ internal sealed class FailoverConnection : IDisposable
             {
                 return await work(used).ConfigureAwait(false);
             }
-            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+            catch (RpcException failure)
             {
-                if (!RpcErrors.IsUnreachable(failure))
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!RpcErrors.IsUnreachable(failure) && (tries >= _addresses.Length
+                    || !await DoubtsAsync(used, failure, cancellationToken).ConfigureAwait(false)))
                 {
-                    // The agent may have been cut off from the log during the call.
-                    SwarmException refusal = RpcErrors.Of(failure, AddressesTried(tries));
-                    if (refusal.Code == ErrorCode.BrokerUnavailable && tries < _addresses.Length
-                        && await PreferLogAsync(cancellationToken).ConfigureAwait(false) != used)
-                    {
-                        continue;
-                    }
-
-                    throw refusal;
+                    throw RpcErrors.Of(failure, AddressesTried(tries));
                 }
 
                 starting ??= RpcErrors.IsStarting(failure) ? failure : null;
@@ -179,43 +173,45 @@ internal sealed class FailoverConnection : IDisposable
     }
 
     /// <summary>Reads a stream from the agent in use. The caller is responsible for resuming a broken stream.</summary>
-    /// <exception cref="RpcException">The stream broke or was refused.</exception>
+    /// <exception cref="RpcException">The stream broke or was refused, or its agent is cut off.</exception>
     internal async IAsyncEnumerable<TReply> ReadAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncServerStreamingCall<TReply>> method,
         TRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await PreferLogAsync(cancellationToken).ConfigureAwait(false);
-        ControlClient client = Current;
+        int used = await PreferLogAsync(cancellationToken).ConfigureAwait(false);
+        ControlClient client = Client(used);
         await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
         using AsyncServerStreamingCall<TReply> call =
             method(client, request, new CallOptions(cancellationToken: cancellationToken));
 
         // Waiting for the headers first would report a cancellation as a failure of the call.
-        bool hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false);
+        bool hasNext = await NextAsync().ConfigureAwait(false);
         ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), ReportFallback);
-        for (; hasNext; hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
+        for (; hasNext; hasNext = await NextAsync().ConfigureAwait(false))
         {
             yield return call.ResponseStream.Current;
         }
-    }
 
-    /// <summary>Leaves an agent that is cut off from the log for one that is not.</summary>
-    /// <returns>The index of the agent in use.</returns>
-    internal async ValueTask<int> PreferLogAsync(CancellationToken cancellationToken)
-    {
-        int used = CurrentIndex;
-        if (LogReach is not null
-            && await LogReach.FindBetterAsync(used).WaitAsync(cancellationToken).ConfigureAwait(false) is { } better)
+        async ValueTask<bool> NextAsync()
         {
-            Interlocked.CompareExchange(ref _current, better, used);
+            try
+            {
+                return await WaitAsync(used, call.ResponseStream.MoveNext(CancellationToken.None))
+                    .ConfigureAwait(false);
+            }
+            catch (RpcException failure)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (await DoubtsAsync(used, failure, cancellationToken).ConfigureAwait(false))
+                {
+                    throw new CutOffException();
+                }
+
+                throw;
+            }
         }
-
-        return CurrentIndex;
     }
-
-    /// <summary>The generated client of the agent in use, for calls that do not fail over.</summary>
-    internal ControlClient Current => Client(Volatile.Read(ref _current));
 
     /// <summary>Whether the agent in use is reached over the network, where a round trip may be long.</summary>
     internal bool IsRemote => _addresses[CurrentIndex].Socket is null;
@@ -284,12 +280,32 @@ internal sealed class FailoverConnection : IDisposable
             ControlClient client = Client(agent);
             await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
             using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
-            TReply reply = await call.ResponseAsync.ConfigureAwait(false);
+            TReply reply = await WaitAsync(agent, call.ResponseAsync).ConfigureAwait(false);
             Volatile.Write(ref _answeredAt, Time.GetTimestamp());
             ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), onFallback);
             return reply;
         }
     }
+
+    /// <summary>Leaves an agent that is cut off from the log for one that is not.</summary>
+    /// <returns>The index of the agent in use.</returns>
+    private async ValueTask<int> PreferLogAsync(CancellationToken cancellationToken)
+    {
+        int used = CurrentIndex;
+        if (LogReach is not null
+            && await LogReach.FindBetterAsync(used).WaitAsync(cancellationToken).ConfigureAwait(false) is { } better)
+        {
+            Interlocked.CompareExchange(ref _current, better, used);
+        }
+
+        return CurrentIndex;
+    }
+
+    private Task<T> WaitAsync<T>(int agent, Task<T> answer) =>
+        LogReach is null || answer.IsCompleted ? answer : LogReach.WaitAsync(agent, answer);
+
+    private Task<bool> DoubtsAsync(int agent, RpcException failure, CancellationToken cancellationToken) =>
+        LogReach?.DoubtsAsync(agent, failure, cancellationToken) ?? Task.FromResult(false);
 
     private void ReadHeaders(Metadata headers, Action<string> onFallback)
     {

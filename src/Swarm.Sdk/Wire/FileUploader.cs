@@ -43,8 +43,9 @@ internal sealed class FileUploader(FailoverConnection link)
         {
             return await SendAsync(link.CurrentIndex, content, "", null, cancellationToken).ConfigureAwait(false);
         }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw RpcErrors.Of(failure, link.Name);
         }
     }

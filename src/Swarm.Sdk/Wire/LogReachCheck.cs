@@ -20,12 +20,42 @@ internal sealed class LogReachCheck(int count, Func<int, ControlClient> agentAt)
     internal TimeSpan Interval { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>The agent to use instead; null to stay. Concurrent and frequent callers share one check.</summary>
-    internal Task<int?> FindBetterAsync(int used)
+    internal Task<int?> FindBetterAsync(int used) => FindBetterAsync(used, Interval);
+
+    /// <summary>Whether a refusal may be due to the agent's being cut off, so that another should be asked.</summary>
+    internal async Task<bool> DoubtsAsync(int used, RpcException failure, CancellationToken cancellationToken) =>
+        !RpcErrors.IsUnreachable(failure)
+        && await FindBetterAsync(used, TimeSpan.Zero).WaitAsync(cancellationToken).ConfigureAwait(false) is not null;
+
+    /// <summary>Waits for an answer, which an agent that is cut off may never give.</summary>
+    /// <exception cref="CutOffException">Another agent should be asked. The caller ends the call.</exception>
+    internal async Task<T> WaitAsync<T>(int used, Task<T> answer)
+    {
+        while (!await EndsWithinAsync(answer, Interval).ConfigureAwait(false))
+        {
+            Task<int?> check = FindBetterAsync(used);
+            if (await Task.WhenAny(answer, check).ConfigureAwait(false) == check
+                && await check.ConfigureAwait(false) is not null)
+            {
+                throw new CutOffException();
+            }
+        }
+
+        return await answer.ConfigureAwait(false);
+    }
+
+    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan limit)
+    {
+        await task.WaitAsync(limit, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
+    private Task<int?> FindBetterAsync(int used, TimeSpan maxAge)
     {
         lock (_gate)
         {
             if (_last is not { } last || last.Agent != used
-                || (last.Result.IsCompleted && TimeProvider.System.GetElapsedTime(last.Began) >= Interval))
+                || (last.Result.IsCompleted && TimeProvider.System.GetElapsedTime(last.Began) >= maxAge))
             {
                 _last = last = (used, TimeProvider.System.GetTimestamp(), AskAsync(used));
             }

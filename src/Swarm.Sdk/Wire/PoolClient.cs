@@ -98,8 +98,9 @@ internal sealed class PoolClient(FailoverConnection connection)
                 await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
             }
         }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw RpcErrors.Of(failure, connection.Name);
         }
     }
@@ -117,8 +118,9 @@ internal sealed class PoolClient(FailoverConnection connection)
                 .ConfigureAwait(false);
             return (reply.LastSequence, reply.PreviousLog);
         }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw RpcErrors.Of(failure, connection.Name);
         }
     }

@@ -128,7 +128,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                 }
 
                 WatchCampaignRequest request = new() { Campaign = campaign, After = _last, Seen = Seen };
-                _changes = WatchStream.Of(link, request, cancellationToken).GetAsyncEnumerator(cancellationToken);
+                _changes = link.ReadAsync((c, r, o) => c.WatchCampaign(r, o), request, cancellationToken)
+                    .GetAsyncEnumerator(cancellationToken);
             }
 
             CampaignChange? change = await ReceiveAsync(_changes).ConfigureAwait(false);

@@ -32,6 +32,14 @@ internal static class RpcErrors
     /// <summary>The error for an unreachable agent.</summary>
     internal static SwarmException Unreachable(string agent, RpcException? failure)
     {
+        if (failure is CutOffException)
+        {
+            return new SwarmException(
+                ErrorCode.PeerUnreachable,
+                "The agent in use was cut off from the log. Repeat the command, which then uses another.",
+                failure);
+        }
+
         if (failure is not null && IsSilent(failure))
         {
             return new SwarmException(

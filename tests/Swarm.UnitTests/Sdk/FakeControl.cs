@@ -138,7 +138,7 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>Whether <c>PoolStatus</c> says that the log is available.</summary>
     public Func<bool> ReachesLog { get; set; } = () => true;
 
-    /// <summary>Whether a watch stays open after the last change.</summary>
+    /// <summary>Whether a watch or log stays open after its last message, and a cancellation gets no reply.</summary>
     public bool FallsSilent { get; set; }
 
     /// <summary>Creates a client for it.</summary>
@@ -233,8 +233,11 @@ public sealed class FakeControl : IAsyncDisposable
             yield return change;
         }
 
-        await (FallsSilent ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask);
+        await SilenceAsync(cancellationToken);
     }
+
+    private Task SilenceAsync(CancellationToken cancellationToken) =>
+        FallsSilent ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask;
 
     private async IAsyncEnumerable<FetchChunk> FetchAsync(FetchRequest request)
     {
@@ -298,10 +301,13 @@ public sealed class FakeControl : IAsyncDisposable
         public override Task<PoolStatusReply> PoolStatus(PoolStatusRequest request, ServerCallContext context) =>
             Task.FromResult(new PoolStatusReply { Replicas = new(), IsAvailable = fake.ReachesLog() });
 
-        public override Task<CancelCampaignReply> CancelCampaign(
-            CancelCampaignRequest request, ServerCallContext context) =>
-            fake.Answer(() =>
+        public override async Task<CancelCampaignReply> CancelCampaign(
+            CancelCampaignRequest request, ServerCallContext context)
+        {
+            await fake.SilenceAsync(context.CancellationToken);
+            return await fake.Answer(() =>
                 new CancelCampaignReply { Canceled = fake.Cancels.GetValueOrDefault(request.Campaign, true) });
+        }
 
         public override Task<RetryCampaignReply> RetryCampaign(
             RetryCampaignRequest request, ServerCallContext context) =>
@@ -311,9 +317,12 @@ public sealed class FakeControl : IAsyncDisposable
             fake.Answer(() => fake.Activities[
                 request.SkipOutputs == 0 ? request.Activity : $"{request.Activity}+{request.SkipOutputs}"]);
 
-        public override Task ActivityLogs(
-            LogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
-            WriteAllAsync(fake.Logs.ToAsyncEnumerable(), responseStream);
+        public override async Task ActivityLogs(
+            LogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context)
+        {
+            await WriteAllAsync(fake.Logs.ToAsyncEnumerable(), responseStream);
+            await fake.SilenceAsync(context.CancellationToken);
+        }
 
         public override Task<ListAgentsReply> ListAgents(ListAgentsRequest request, ServerCallContext context) =>
             fake.Answer(() => fake.Agents);

@@ -51,8 +51,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     public async Task A_call_passes_over_an_agent_that_has_not_replayed_the_log()
     {
         (_behind.Refusal, _behind.IsStarting) = (Swarm.Model.ErrorCode.NotReady, true);
-        using SwarmClient client = SwarmClient.Connect(
-            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        using SwarmClient client = ConnectToBoth();
 
         await client.ListCampaignsAsync();
 
@@ -71,22 +70,21 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     public async Task A_client_leaves_its_agent_only_for_one_that_reaches_the_log(bool first, bool second, string used)
     {
         (_behind.ReachesLog, _ahead.ReachesLog) = (() => first, () => second);
-        using SwarmClient client = SwarmClient.Connect(
-            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        using SwarmClient client = ConnectToBoth();
 
         await client.ListCampaignsAsync();
 
         Assert.Equal(used, Assert.Single([_behind, _ahead], one => one.Calls.Contains("ListCampaigns")).Name);
     }
 
-    [Fact]
-    public async Task A_call_is_repeated_elsewhere_if_its_agent_was_cut_off_meanwhile()
+    [Theory]
+    [InlineData(Swarm.Model.ErrorCode.BrokerUnavailable)]
+    [InlineData(Swarm.Model.ErrorCode.UnknownCampaign)]
+    public async Task A_call_is_repeated_elsewhere_if_its_agent_was_cut_off_meanwhile(Swarm.Model.ErrorCode refusal)
     {
-        _behind.Refusal = Swarm.Model.ErrorCode.BrokerUnavailable;
+        _behind.Refusal = refusal;
         _behind.ReachesLog = () => !_behind.Calls.Contains("ListCampaigns");
-        using SwarmClient client = SwarmClient.Connect(
-            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
-        client.Connection.LogReach!.Interval = TimeSpan.Zero;
+        using SwarmClient client = ConnectToBoth();
 
         await client.ListCampaignsAsync();
 
@@ -100,9 +98,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     {
         (_behind.Refusal, _behind.MaxPutBytes) = (Swarm.Model.ErrorCode.BrokerUnavailable, 1 << 20);
         _behind.ReachesLog = () => !_behind.Calls.Contains("Put");
-        using SwarmClient client = SwarmClient.Connect(
-            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
-        client.Connection.LogReach!.Interval = TimeSpan.Zero;
+        using SwarmClient client = ConnectToBoth();
         byte[] bytes = new byte[3 << 20];
         new Random(1).NextBytes(bytes);
 
@@ -126,14 +122,82 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_refusal_of_an_agent_that_reaches_the_log_is_final()
+    {
+        _behind.Refusal = Swarm.Model.ErrorCode.UnknownCampaign;
+        using SwarmClient client = ConnectToBoth();
+
+        await Assert.ThrowsAsync<Swarm.Model.SwarmException>(() => client.ShowCampaignAsync("c1"));
+
+        Assert.Empty(_ahead.Calls);
+    }
+
+    [Fact]
+    public async Task A_call_does_not_wait_for_an_agent_that_is_cut_off()
+    {
+        _behind.FallsSilent = true;
+        _behind.ReachesLog = () => !_behind.Calls.Contains("CancelCampaign");
+        using SwarmClient client = ConnectToBoth();
+        client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
+
+        Assert.True(await client.CancelCampaignAsync("c1"));
+
+        Assert.All([_behind, _ahead], one => Assert.Contains("CancelCampaign", one.Calls));
+    }
+
+    [Fact]
+    public async Task A_download_goes_on_elsewhere_if_an_agent_that_was_cut_off_finds_no_holder()
+    {
+        byte[] bytes = [1, 2, 3];
+        Swarm.Model.Digest digest = Swarm.Model.Digest.Of(bytes);
+        _ahead.Blobs[digest] = bytes;
+        _behind.ReachesLog = () => !_behind.Calls.Contains("Fetch");
+        using SwarmClient client = ConnectToBoth();
+        using MemoryStream saved = new();
+
+        await new Swarm.Sdk.Wire.ResumingFetch(client.Connection, $"{digest}", saved)
+            .RunAsync(digest, CancellationToken.None);
+
+        Assert.Equal(bytes, saved.ToArray());
+    }
+
+    [Fact]
+    public async Task A_followed_log_does_not_wait_for_an_agent_that_is_cut_off()
+    {
+        _behind.FallsSilent = true;
+        _behind.ReachesLog = () => !_behind.Calls.Contains("ActivityLogs");
+        using SwarmClient client = ConnectToBoth();
+        client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
+
+        Swarm.Model.SwarmException ended = await Assert.ThrowsAsync<Swarm.Model.SwarmException>(
+            async () => await client.LogsAsync(new("c1", "a", 1, true, 0)).CountAsync());
+
+        Assert.Contains("was cut off from the log. Repeat the command", ended.Message);
+    }
+
+    [Fact]
+    public async Task A_refusal_that_arrives_with_the_cancellation_is_a_cancellation()
+    {
+        using SwarmClient client = _behind.Connect();
+        using CancellationTokenSource ended = new();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => client.Connection.WithFailoverAsync<int>(
+            async _ =>
+            {
+                await ended.CancelAsync();
+                throw new global::Grpc.Core.RpcException(new(global::Grpc.Core.StatusCode.NotFound, "no"));
+            },
+            ended.Token));
+    }
+
+    [Fact]
     public async Task A_watch_leaves_an_agent_that_is_cut_off_later()
     {
         _ahead.Changes.AddRange([Change(1, ActivityState.Running), Change(2, ActivityState.Completed)]);
         _ahead.Campaign = ReplyAfter(_ahead.Changes[1]);
         _behind.Changes.Add(_ahead.Changes[0]);
         _behind.FallsSilent = true;
-        using SwarmClient client = SwarmClient.Connect(
-            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        using SwarmClient client = ConnectToBoth();
         client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
         Task<List<long>> numbers = NumbersAsync(client, 0);
         await _behind.Watched.Task;
@@ -192,4 +256,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
 
     private static ShowCampaignReply ReplyAfter(CampaignChange last) =>
         new() { Summary = new() { Id = "c1", Name = "c", State = last.State, LastChange = last.Number } };
+
+    private SwarmClient ConnectToBoth() => SwarmClient.Connect(
+        [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
 }
