@@ -132,7 +132,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
 
         string text = Encoding.UTF8.GetString([.. line]).TrimEnd('\n');
         line.Clear();
-        string prefixed = $"[{Printable.Of(query.Activity, 200)}] {text}";
+        string attempt = query.Attempt > 1 ? $", attempt {query.Attempt}" : "";
+        string prefixed = $"[{Printable.Of(query.Activity, 200)}{attempt}] {text}";
         lock (_output)
         {
             context.Output.WriteEvent(

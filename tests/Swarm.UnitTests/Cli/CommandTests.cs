@@ -239,6 +239,24 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Followed_logs_tell_the_attempts_apart()
+    {
+        CampaignChange ran = new() { CampaignId = "c1", ActivityName = "a", Agent = "hpc" };
+        _agent.Changes.AddRange(
+        [
+            new(ran) { Number = 1, Attempt = 1, State = ActivityState.Running },
+            new(ran) { Number = 2, Attempt = 2, State = ActivityState.Running },
+            new() { CampaignId = "c1", Number = 3, Activity = -1, State = ActivityState.Completed },
+        ]);
+        _agent.Logs.Add(new() { Content = Google.Protobuf.ByteString.CopyFromUtf8("tick\n") });
+        CliRunner swarm = new();
+
+        Assert.Equal(0, await swarm.RunAsync("campaign", "logs", "c1", "--follow", "-a", _agent.Socket));
+        Assert.Equal(
+            ["[a, attempt 2] tick", "[a] tick"], swarm.Output.Trim().Split('\n').Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task Data_put_and_get_round_trip()
     {
         string file = Path.Combine(_agent.Folder.FullName, "in.txt");
