@@ -391,8 +391,7 @@ internal sealed class ControlService(
         ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
         ReplayAsync(context, async (caller, token) =>
         {
-            bool isOutdated = campaign is not null
-                && (!await barrier.WaitAsync(campaign.Selector, token) || await barrier.IsCutOffAsync(token));
+            bool isOutdated = campaign is not null && !await barrier.WaitAsync(campaign.Selector, token);
             if (isOutdated)
             {
                 context.GetHttpContext().Response.Headers[Protocol.WireProtocol.OutdatedHeader] = "1";

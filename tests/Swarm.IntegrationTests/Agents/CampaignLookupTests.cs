@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
@@ -32,9 +33,27 @@ public sealed class CampaignLookupTests
         await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));
 
         await caughtUp.WaitAsync(TimeSpan.FromMinutes(1));
-        await new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(),
-            _ => throw new InvalidOperationException("a known id needs no broker"))
-            .WaitAsync(graph.Id.Text, CancellationToken.None);
+
+        // The same for a known id, as after a partition. Its requests share one question to the broker.
+        ulong ahead = await alpha.Get<JetStreamEventLog>().EndOfLogAsync(CancellationToken.None) + 3;
+        int questions = 0;
+        ReadBarrier barrier = new(
+            alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new FakeTimeProvider(),
+            _ =>
+            {
+                questions++;
+                return Task.FromResult(ahead);
+            });
+        Task<bool[]> current = Task.WhenAll(
+            barrier.WaitAsync(graph.Id.Text, CancellationToken.None),
+            barrier.WaitAsync(graph.Id.Text, CancellationToken.None));
+        await alpha.QueryAsync(core => core.Queries.AppliedSequence);
+        Assert.False(current.IsCompleted);
+        await alpha.RunAsync(Orders.Graph([], Orders.Sh("c", "true")));
+        await alpha.RunAsync(Orders.Graph([], Orders.Sh("d", "true")));
+
+        Assert.All(await current.WaitAsync(TimeSpan.FromMinutes(1)), Assert.True);
+        Assert.Equal(1, questions);
     }
 
     [RequiresTool("nats-server")]

@@ -6,7 +6,7 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>
-/// Lets an agent catch up with the log before it resolves a campaign's name. Without it, an agent that lags would not
+/// Lets an agent catch up with the log before it answers about a campaign. Without it, an agent that lags would not
 /// know a campaign that another agent has just accepted, or would take an older one for <c>last</c>.
 /// </summary>
 internal sealed class ReadBarrier(
@@ -18,8 +18,7 @@ internal sealed class ReadBarrier(
     private static readonly TimeSpan s_contactValidity = TimeSpan.FromSeconds(3);
 
     private volatile bool _hasReplayed;
-    private volatile bool _isCutOff;
-    private long _askedAt;
+    private volatile LogEnd? _end;
 
     /// <summary>Whether the agent has replayed the log since it started. It waits five seconds for that.</summary>
     internal async ValueTask<bool> HasReplayedAsync(CancellationToken cancellationToken)
@@ -31,11 +30,6 @@ internal sealed class ReadBarrier(
 
         return _hasReplayed;
     }
-
-    /// <summary>Whether the log did not answer when it was last asked, at most a few seconds ago.</summary>
-    internal async ValueTask<bool> IsCutOffAsync(CancellationToken cancellationToken) =>
-        Volatile.Read(ref _askedAt) is var at and not 0 && time.GetElapsedTime(at) < s_contactValidity
-            ? _isCutOff : await AskForEndAsync(cancellationToken) == 0;
 
     /// <summary>Replaces <c>last</c> or a name by the id that a caller means, after the wait.</summary>
     /// <returns>The selector to use and, if it fell back to another user's campaign, a clause that says so.</returns>
@@ -62,28 +56,27 @@ internal sealed class ReadBarrier(
     }
 
     /// <summary>
-    /// Waits until the entries that are in the log now have been applied, unless the selector is a known id. After
-    /// five seconds it returns anyway, and the request is answered from the state that the agent has.
+    /// Waits until the entries that are in the log now have been applied; for a known id, those of a few seconds ago.
+    /// After five seconds it returns anyway, and the request is answered from the state that the agent has.
     /// </summary>
     /// <returns>False if that state may be outdated.</returns>
     internal async Task<bool> WaitAsync(string selector, CancellationToken cancellationToken)
     {
-        ulong end = 0;
-        return IsKnownId(selector) || (await TryWaitAsync(CatchUpAsync, cancellationToken) && end > 0);
+        LogEnd? end = _end is { } recent && time.GetElapsedTime(recent.AskedAt) < s_contactValidity
+            && IsKnownId(selector) ? recent : null;
+        return (end is { IsApplied: true } || await TryWaitAsync(CatchUpAsync, cancellationToken))
+            && end!.Sequence > 0;
 
         async Task CatchUpAsync(CancellationToken token)
         {
-            end = await AskForEndAsync(token);
-            await WhenAsync(core => core.Queries.AppliedSequence >= end, token);
-        }
-    }
+            if (end is null)
+            {
+                _end = end = new(await endOfLog(token), time.GetTimestamp());
+            }
 
-    private async Task<ulong> AskForEndAsync(CancellationToken cancellationToken)
-    {
-        ulong end = await endOfLog(cancellationToken);
-        _isCutOff = end == 0;
-        Volatile.Write(ref _askedAt, time.GetTimestamp());
-        return end;
+            await WhenAsync(core => core.Queries.AppliedSequence >= end.Sequence, token);
+            end.IsApplied = true;
+        }
     }
 
     private Task<bool> WhenAsync(Func<AgentCore, bool> condition, CancellationToken cancellationToken) =>
@@ -108,4 +101,10 @@ internal sealed class ReadBarrier(
 
     private bool IsKnownId(string selector) =>
         CampaignId.TryParse(selector, out CampaignId id) && watch.GraphOf(id) is not null;
+
+    // The sequence is 0 if the log did not answer.
+    private sealed record LogEnd(ulong Sequence, long AskedAt)
+    {
+        internal bool IsApplied { get; set; }
+    }
 }
