@@ -142,6 +142,10 @@ internal sealed class FailoverConnection : IDisposable
         }
     }
 
+    /// <inheritdoc cref="LogReachCheck.WaitAsync"/>
+    internal Task<T> WaitAsync<T>(int agent, Task<T> answer) =>
+        LogReach is null || answer.IsCompleted ? answer : LogReach.WaitAsync(agent, answer);
+
     /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
     internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
@@ -300,9 +304,6 @@ internal sealed class FailoverConnection : IDisposable
 
         return CurrentIndex;
     }
-
-    private Task<T> WaitAsync<T>(int agent, Task<T> answer) =>
-        LogReach is null || answer.IsCompleted ? answer : LogReach.WaitAsync(agent, answer);
 
     private Task<bool> DoubtsAsync(int agent, RpcException failure, CancellationToken cancellationToken) =>
         LogReach?.DoubtsAsync(agent, failure, cancellationToken) ?? Task.FromResult(false);

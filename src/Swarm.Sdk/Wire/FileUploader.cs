@@ -13,6 +13,9 @@ internal sealed class FileUploader(FailoverConnection link)
     // Over the network, the time of a file of one chunk is that of its round trips.
     private const int MaxSmallRemoteUploads = 64;
 
+    // More costs too much to send again only because its agent seems to be cut off. It waits for the refusal.
+    private const long MaxAbandonedBytes = 64 << 20;
+
     /// <summary>After a failover all files are offered again, because the first agent may have the only copy.</summary>
     internal Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken) => frozen.Files.Count == 0
         ? Task.CompletedTask
@@ -73,7 +76,7 @@ internal sealed class FileUploader(FailoverConnection link)
         Model.CarriedFile carried = file.Carried;
         if (carried.SizeBytes >= Upload.MinAskedBytes)
         {
-            using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, cancellationToken);
+            using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, carried.SizeBytes, cancellationToken);
             if (await Upload.ConfirmAsync(call, carried.Digest, campaign, cancellationToken).ConfigureAwait(false))
             {
                 progress?.Add(carried.SizeBytes);
@@ -97,11 +100,19 @@ internal sealed class FileUploader(FailoverConnection link)
     private async Task<PutReceipt> SendAsync(
         int agent, Stream content, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
     {
-        using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, cancellationToken);
+        long sizeBytes = content.CanSeek ? content.Length - content.Position : long.MaxValue;
+        using AsyncClientStreamingCall<PutChunk, PutReply> call = Open(agent, sizeBytes, cancellationToken);
         return CampaignMapper.Of(
             await Upload.PutAsync(call, content, campaign, progress, cancellationToken).ConfigureAwait(false));
     }
 
-    private AsyncClientStreamingCall<PutChunk, PutReply> Open(int agent, CancellationToken cancellationToken) =>
-        link.ForUploads(agent).Put(cancellationToken: cancellationToken);
+    private AsyncClientStreamingCall<PutChunk, PutReply> Open(
+        int agent, long sizeBytes, CancellationToken cancellationToken)
+    {
+        AsyncClientStreamingCall<PutChunk, PutReply> call =
+            link.ForUploads(agent).Put(cancellationToken: cancellationToken);
+        return sizeBytes > MaxAbandonedBytes ? call : new(
+            call.RequestStream, link.WaitAsync(agent, call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus,
+            call.GetTrailers, call.Dispose);
+    }
 }

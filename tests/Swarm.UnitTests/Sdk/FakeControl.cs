@@ -138,7 +138,7 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>Whether <c>PoolStatus</c> says that the log is available.</summary>
     public Func<bool> ReachesLog { get; set; } = () => true;
 
-    /// <summary>Whether a watch or log stays open after its last message, and a cancellation gets no reply.</summary>
+    /// <summary>Whether watches and logs stay open, and cancellations and uploads get no reply.</summary>
     public bool FallsSilent { get; set; }
 
     /// <summary>Creates a client for it.</summary>
@@ -184,6 +184,7 @@ public sealed class FakeControl : IAsyncDisposable
             }
         }
 
+        await SilenceAsync(call.CancellationToken);
         Digest digest = Digest.Of(bytes.ToArray());
         Blobs[digest] = bytes.ToArray();
         return new PutReply { Digest = ModelCodec.Encode(digest), SizeBytes = (ulong)bytes.Length };
@@ -291,6 +292,9 @@ public sealed class FakeControl : IAsyncDisposable
 
         public override Task<ShowCampaignReply> ShowCampaign(ShowCampaignRequest request, ServerCallContext context) =>
             fake.Answer(() => fake.Show(request));
+
+        public override Task<ListActivitiesReply> ListActivities(
+            ListActivitiesRequest request, ServerCallContext context) => fake.Answer(() => new ListActivitiesReply());
 
         public override Task WatchCampaign(
             WatchCampaignRequest request,

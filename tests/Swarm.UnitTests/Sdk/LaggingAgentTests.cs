@@ -146,6 +146,21 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_small_upload_does_not_wait_for_an_agent_that_is_cut_off()
+    {
+        _behind.FallsSilent = true;
+        _behind.ReachesLog = () => !_behind.Calls.Contains("Put");
+        using SwarmClient client = ConnectToBoth();
+        client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
+        using MemoryStream content = new([1, 2, 3]);
+
+        await client.PutAsync(content);
+
+        Assert.Contains("Put", _behind.Calls);
+        Assert.Equal([1, 2, 3], Assert.Single(_ahead.Blobs).Value);
+    }
+
+    [Fact]
     public async Task A_download_goes_on_elsewhere_if_an_agent_that_was_cut_off_finds_no_holder()
     {
         byte[] bytes = [1, 2, 3];
