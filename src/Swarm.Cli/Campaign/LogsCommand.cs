@@ -108,14 +108,16 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                 }
             }
         }
-        catch (SwarmException lost) when (lost.Code != ErrorCode.NotAllowed)
+        catch (SwarmException lost) when (
+            lost is not ({ Code: ErrorCode.NotAllowed } or { InnerException: Sdk.Wire.CutOffException }))
         {
             // An unreachable agent must not hide the logs on the others.
             lock (_output)
             {
                 _isIncomplete = true;
                 context.Terminal.WriteMessage(
-                    $"The log of '{Printable.Of(query.Activity, 60)}' is not available: {lost.Message}");
+                    $"The log of '{Printable.Of(query.Activity, 60)}' is not available"
+                    + $"{(query.Attempt > 0 ? $" for attempt {query.Attempt}" : "")}: {lost.Message}");
             }
         }
 
