@@ -48,18 +48,19 @@ internal static class GetCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        string? campaign = DataArgument.CampaignOf(options.Reference);
-        IReadOnlyList<string> written = campaign is null
+
+        // The state is read first: a campaign that completes during the download has results that were not listed.
+        CampaignSummary? summary = DataArgument.CampaignOf(options.Reference) is { } campaign
+            ? await client.SummaryOfAsync(campaign, cancellationToken) : null;
+        IReadOnlyList<string> written = summary is null
             ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
-            : options.IsFlat ? await SaveFlatAsync(client, campaign, options.Destination, context, cancellationToken)
+            : options.IsFlat ? await SaveFlatAsync(client, summary.Id, options.Destination, context, cancellationToken)
             : await new ResultDownload(client, options.Destination, context.Terminal.Warn)
-                .SaveAsync(campaign, options.Scope, cancellationToken);
-        if (campaign is not null
-            && await client.SummaryOfAsync(campaign, cancellationToken) is var summary
-            && (written.Count == 0 || summary.State != ActivityState.Completed))
+                .SaveAsync(summary.Id, options.Scope, cancellationToken);
+        if (summary is not null && (written.Count == 0 || summary.State != ActivityState.Completed))
         {
             context.Terminal.WriteMessage(written.Count == 0
-                ? NoResults(summary.Id, context)
+                ? NoResults(summary.Id, context) + (summary.State.IsFinal() ? "" : " The campaign has not ended yet.")
                 : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have "
                     + "completed, so these results may be incomplete.");
             if (written.Count == 0)
@@ -84,7 +85,7 @@ internal static class GetCommand
     private static async Task<IReadOnlyList<string>> SaveFlatAsync(
         SwarmClient client, string campaign, string folder, CommandContext context, CancellationToken cancellationToken)
     {
-        FlatDownload download = new(client, await client.IdOfAsync(campaign, cancellationToken), folder);
+        FlatDownload download = new(client, campaign, folder);
         try
         {
             return await download.FinishAsync(cancellationToken);

@@ -257,6 +257,18 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Data_get_judges_its_results_by_the_state_before_the_download()
+    {
+        _agent.Status.Features.Add(Feature.All.Select(feature => feature.Name));
+        _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Running } };
+        _agent.Shown = () => _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Completed } };
+        CliRunner swarm = new();
+
+        Assert.Equal(4, await swarm.RunAsync("data", "get", "c1", $"{_agent.Folder}/out", "-a", _agent.Socket));
+        Assert.Contains("has not ended yet", swarm.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Data_put_and_get_round_trip()
     {
         string file = Path.Combine(_agent.Folder.FullName, "in.txt");
