@@ -1,3 +1,5 @@
+using System.Net;
+using Swarm.Agent.Platform;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -37,6 +39,22 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
         (await swarm.RunAsync("agent", "drain", "solo", "--resume")).AssertSuccess();
         (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
         Assert.Equal(["one 1 solo"], swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task No_other_test_can_get_the_ports_of_a_killed_host()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        int[] ports = [IPEndPoint.Parse(swarm.Founder.Endpoint).Port, swarm.Founder.BrokerPort];
+
+        await swarm.Founder.KillHostAsync();
+
+        await Until.HoldsAsync(
+            () => ports.All(port => File.ReadAllText("/proc/net/unix").Contains($"@swarm-port-{port}\n")),
+            s_limit,
+            "the test's home has claimed the ports");
+        Assert.All(ports, port => Assert.True(PortClaim.Exists(port)));
     }
 
     [RequiresTool("nats-server")]

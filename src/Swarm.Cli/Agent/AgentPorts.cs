@@ -1,8 +1,8 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Hosting;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 
 namespace Swarm.Cli.Agent;
@@ -14,8 +14,6 @@ internal static class AgentPorts
 
     // The three ports after an agent's own are for the log, and stay unbound until the agent hosts it.
     private const int BlockSize = 4;
-
-    private static readonly ConcurrentBag<Socket> s_claims = [];
 
     /// <summary>The port that <c>port: 0</c> chose last; null if there is none.</summary>
     internal static int? Saved(string state) =>
@@ -36,7 +34,7 @@ internal static class AgentPorts
         IEnumerable<int> blocks =
             Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000) / BlockSize * BlockSize);
         int port = blocks.FirstOrDefault(
-            first => Enumerable.Range(first, count).All(one => Probe(address, one) is null && TryClaim(one)));
+            first => Enumerable.Range(first, count).All(one => Probe(address, one) is null && PortClaim.TryTake(one)));
         if (port == 0)
         {
             using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -100,24 +98,6 @@ internal static class AgentPorts
         catch (SocketException refused)
         {
             return refused;
-        }
-    }
-
-    // Agents that start together must not choose one port. An abstract socket is unique in the same network namespace,
-    // and goes with its process.
-    private static bool TryClaim(int port)
-    {
-        Socket claim = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            claim.Bind(new UnixDomainSocketEndPoint($"\0swarm-port-{port}"));
-            s_claims.Add(claim);
-            return true;
-        }
-        catch (SocketException refused)
-        {
-            claim.Dispose();
-            return refused.SocketErrorCode != SocketError.AddressAlreadyInUse;
         }
     }
 }

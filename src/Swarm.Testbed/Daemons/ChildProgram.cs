@@ -29,7 +29,8 @@ internal sealed class ChildProgram : IAsyncDisposable
         IReadOnlyList<string> command,
         IEnumerable<KeyValuePair<string, string?>> variables,
         string? folder = null,
-        string? input = null)
+        string? input = null,
+        Action? onExit = null)
     {
         // For a bare name the runtime would prefer a file in the current folder.
         string file = command[0].Contains('/') ? command[0] : SystemTool.Find(command[0])
@@ -46,8 +47,9 @@ internal sealed class ChildProgram : IAsyncDisposable
             start.Environment[name] = value;
         }
 
-        Process process = new() { StartInfo = start };
+        Process process = new() { StartInfo = start, EnableRaisingEvents = onExit is not null };
         ChildProgram program = new(process);
+        process.Exited += (_, _) => onExit?.Invoke();
         process.OutputDataReceived += (_, line) => Keep(program._output, line.Data);
         process.ErrorDataReceived += (_, line) => Keep(program._error, line.Data);
 #pragma warning disable RS0030 // This project cannot reference HostProgram; SystemTool has searched PATH.

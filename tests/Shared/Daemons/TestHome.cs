@@ -17,12 +17,15 @@ internal sealed class TestHome : IAsyncDisposable
         new("DOTNET_MultiCoreJitMinNumCpus", "FFF"),
     ];
 
+    private readonly PortKeeper _ports;
+
     internal TestHome()
     {
         Folder = Directory.CreateTempSubdirectory("swarm-e2e-").FullName;
         Directory.CreateDirectory(Path.Combine(Folder, "state"));
         Directory.CreateDirectory(
             Path.Combine(Folder, "run"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        _ports = new PortKeeper(Path.Combine(Folder, "state", "swarm"));
     }
 
     internal string Folder { get; }
@@ -79,7 +82,8 @@ internal sealed class TestHome : IAsyncDisposable
         ChildProgram.Start(
             [.. launch.Prefix, .. SwarmBinary.Command, .. arguments],
             [.. Variables, .. s_frugal, .. launch.Variables],
-            Folder);
+            Folder,
+            onExit: _ports.ClaimSaved);
 
     /// <summary>Runs <c>swarm</c> to completion.</summary>
     internal async Task<CommandResult> RunAsync(params string[] arguments)
@@ -98,8 +102,8 @@ internal sealed class TestHome : IAsyncDisposable
     /// <summary>Runs <c>swarm</c> to completion with the given standard input.</summary>
     internal async Task<CommandResult> RunWithInputAsync(string input, params string[] arguments)
     {
-        await using ChildProgram program =
-            ChildProgram.Start([.. SwarmBinary.Command, .. arguments], [.. Variables], Folder, input);
+        await using ChildProgram program = ChildProgram.Start(
+            [.. SwarmBinary.Command, .. arguments], [.. Variables], Folder, input, _ports.ClaimSaved);
         return await program.WaitAsync(CommandTimeout);
     }
 
@@ -109,6 +113,7 @@ internal sealed class TestHome : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Processes.EndAsync(Folder);
+        _ports.Dispose();
         if (Directory.Exists(Folder))
         {
             Directory.Delete(Folder, recursive: true);
