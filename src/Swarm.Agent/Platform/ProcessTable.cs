@@ -129,13 +129,4 @@ internal static class ProcessTable
             }
         }
     }
-
-    /// <summary>The bytes read and written by a process and its reaped children. Works for zombies too.</summary>
-    internal static (long ReadBytes, long WrittenBytes) IoOf(int pid)
-    {
-        // The first two lines are rchar and wchar.
-        return ProcFile.Read($"/proc/{pid}/io")?.Split([' ', '\n'], 5) is [_, string read, _, string written, _]
-            ? (long.Parse(read, CultureInfo.InvariantCulture), long.Parse(written, CultureInfo.InvariantCulture))
-            : (0, 0);
-    }
 }

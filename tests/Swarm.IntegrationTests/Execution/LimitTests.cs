@@ -114,17 +114,27 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     // Every attempt that ends reaps zombies, and conmon may exit before its own attempt waits for it.
-    [Fact]
-    public async Task The_usage_of_conmon_is_known_although_another_attempt_reaps_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_usage_of_conmon_is_known_although_another_attempt_reaps_it(bool isSampled)
     {
         TestSite site = _net.Add("alpha");
         string file = Path.Combine(site.Root, "keeper");
         using ConmonProcess keeper = new(file);
-        string line = $"echo $$ > {file}.new; mv {file}.new {file}; head -c 50M /dev/zero | tail -c 50M > /dev/null";
+        string line = $"echo $$ > {file}.new; mv {file}.new {file}; until [ -e {file}.go ]; do sleep 0.05; done; "
+            + "head -c 50M /dev/zero | tail -c 50M > /dev/null";
         using Process parent = Process.Start("sh", ["-c", $"setsid sh -c '{line}' &"]);
         await parent.WaitForExitAsync();
+        await TempFolder.WaitForFileAsync(file);
+        if (isSampled)
+        {
+            ConmonProcess.CheckAll();
+        }
+
+        File.WriteAllText($"{file}.go", "");
         await Testbed.Until.HoldsAsync(
-            () => File.Exists(file) && ProcessStat.Read(int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture))
+            () => ProcessStat.Read(int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture))
                 is not { IsGone: false },
             TimeSpan.FromMinutes(2),
             "the process has ended");
@@ -132,8 +142,13 @@ public sealed class LimitTests : IAsyncLifetime
         await site.Succeed(Orders.Single(Orders.Sh("other", "true")));
 
         ProgramUsage usage = await keeper.WaitAsync(TimeProvider.System);
-        Assert.InRange(usage.ReadBytes, 100 * MebiByte, 200 * MebiByte);
         Assert.InRange(usage.PeakMemoryBytes, 50 * MebiByte, 500 * MebiByte);
+
+        // Only root can open the counters of a zombie.
+        if (isSampled || Environment.IsPrivilegedProcess)
+        {
+            Assert.InRange(usage.ReadBytes, 100 * MebiByte, 200 * MebiByte);
+        }
     }
 
     [Theory]

@@ -25,7 +25,9 @@ internal sealed class ConmonProcess : IDisposable
 
     private readonly string _file;
     private readonly long _limitBytes;
+    private readonly Lock _gate = new();
     private int _pid;
+    private IoCounters? _counters;
     private long _peakBytes;
     private volatile ProgramUsage _beforeKill = ProgramUsage.None;
 
@@ -39,7 +41,21 @@ internal sealed class ConmonProcess : IDisposable
         s_all[this] = true;
     }
 
-    private int Pid => _pid != 0 ? _pid : _pid = Read();
+    private int Pid
+    {
+        get
+        {
+            lock (_gate)
+            {
+                if (_pid == 0 && s_all.ContainsKey(this) && (_pid = Read()) != 0)
+                {
+                    _counters = new IoCounters(_pid);
+                }
+
+                return _pid;
+            }
+        }
+    }
 
     /// <summary>Whether a process is a registered conmon, which other code must not reap.</summary>
     internal static bool Has(int pid) => s_all.Any(one => one.Key.Pid == pid);
@@ -61,7 +77,12 @@ internal sealed class ConmonProcess : IDisposable
     /// <summary>Unregisters it, so that the orphan reaper may take it.</summary>
     public void Dispose()
     {
-        s_all.TryRemove(this, out _);
+        lock (_gate)
+        {
+            s_all.TryRemove(this, out _);
+            _counters?.Dispose();
+        }
+
         File.Delete(_file);
     }
 
@@ -75,7 +96,7 @@ internal sealed class ConmonProcess : IDisposable
         ProgramUsage usage = ProgramUsage.None;
         for (int i = 0; i < Math.Min(tree.Count, MaxProcesses); i++)
         {
-            (long read, long written) = ProcessTable.IoOf(tree[i]);
+            (long read, long written) = IoCounters.Of(tree[i]);
             long cpuMicros = (ProcessStat.Read(tree[i])?.CpuTicks ?? 0) * MicrosPerTick;
             usage = usage.Plus(new ProgramUsage(cpuMicros, 0, read, written));
             tree.AddRange(ProcessTable.ChildrenOf(tree[i]));
@@ -104,9 +125,9 @@ internal sealed class ConmonProcess : IDisposable
     {
         for (int poll = 0; poll < MaxPolls && ProcessStat.Read(Pid) is { } seen; poll++)
         {
-            if (seen.IsGone)
+            if (seen.IsGone && _counters is { } counters)
             {
-                ProgramUsage usage = ProgramExit.Reap(Pid).Usage;
+                ProgramUsage usage = ProgramExit.Reap(Pid, counters).Usage;
                 return new ProgramUsage(
                     Math.Max(usage.CpuMicros, _beforeKill.CpuMicros),
                     Math.Max(usage.PeakMemoryBytes, _peakBytes),

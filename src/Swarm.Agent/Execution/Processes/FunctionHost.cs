@@ -145,7 +145,7 @@ internal sealed class FunctionHost : IDisposable
 
     private ProgramUsage UsageOf(ChildProcess child)
     {
-        (long read, long written) = ProcessTable.IoOf(child.Pid);
+        (long read, long written) = IoCounters.Of(child.Pid);
         long peak = Math.Max(_runner.Limits.Watch.SampleOf(child.Pid).PeakBytes, MemoryMonitor.HeldBy(child.Pid));
         return SinceLastCall(new((ProcessStat.Read(child.Pid)?.CpuTicks ?? 0) * MicrosPerTick, peak, read, written));
     }

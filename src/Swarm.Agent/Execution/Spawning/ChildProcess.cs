@@ -11,6 +11,7 @@ internal sealed class ChildProcess
 
     private readonly ChildWatcher _watcher;
     private readonly int _pidFd;
+    private readonly IoCounters _counters;
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource<ProgramExit> _ended;
     private readonly TaskCompletionSource _leaderExited;
@@ -24,10 +25,18 @@ internal sealed class ChildProcess
     private bool _hasExited;
     private bool _reaped;
 
-    private ChildProcess(int pid, int pidFd, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
+    private ChildProcess(
+        int pid,
+        int pidFd,
+        IoCounters counters,
+        OutputPipe output,
+        OutputPipe error,
+        ChildWatcher watcher,
+        bool isInline)
     {
         Pid = pid;
         _pidFd = pidFd;
+        _counters = counters;
         _output = output;
         _error = error;
         _watcher = watcher;
@@ -60,12 +69,14 @@ internal sealed class ChildProcess
     internal static ChildProcess Adopt(
         int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
     {
+        IoCounters counters = new(pid);
         try
         {
-            return new ChildProcess(pid, ExitDescriptor.Open(pid), output, error, watcher, isInline);
+            return new ChildProcess(pid, ExitDescriptor.Open(pid), counters, output, error, watcher, isInline);
         }
         catch (IOException)
         {
+            counters.Dispose();
             Libc.SignalGroup(pid, Libc.SignalKill);
             _ = Libc.WaitPid(pid, out _, 0);
             throw;
@@ -213,7 +224,8 @@ internal sealed class ChildProcess
         Finish(_output, ref _outputWatch, buffer);
         Finish(_error, ref _errorWatch, buffer);
         Array.ForEach(_writeEnds, end => _ = Libc.Close(end));
-        ProgramExit exit = ProgramExit.Reap(Pid);
+        ProgramExit exit = ProgramExit.Reap(Pid, _counters);
+        _counters.Dispose();
         _reaped = true;
         Close(_pidFd, ref _endWatch);
         return exit;

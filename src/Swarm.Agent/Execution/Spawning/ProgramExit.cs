@@ -29,11 +29,11 @@ internal sealed record ProgramExit(int Status, ProgramUsage Usage)
     }
 
     /// <summary>Waits for a program to exit and reaps it.</summary>
-    internal static ProgramExit Reap(int pid)
+    internal static ProgramExit Reap(int pid, IoCounters counters)
     {
         // struct rusage: user time and system time as seconds and microseconds, then the largest memory in KiB.
         long[] usage = new long[UsageWords];
-        (long read, long written) = ProcessTable.IoOf(pid);
+        (long read, long written) = counters.Read();
         if (Libc.WaitPid(pid, out int status, 0, usage) != pid)
         {
             // It was reaped elsewhere, so its status is unknown; treat that as a failure.
