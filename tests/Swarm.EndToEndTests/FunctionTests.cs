@@ -143,6 +143,25 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_call_does_not_report_the_memory_of_an_earlier_one()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+
+        (await RunAsync(swarm.Home, """
+            var c = new Swarm.Sdk.Campaign("memory");
+            var big = c.Step("big").Call(() => { var all = new byte[500 << 20]; Array.Fill(all, (byte)1); return 1; });
+            c.Step("small").Call(n => n + 1, big);
+            await c.DispatchAsync();
+            """)).AssertSuccess();
+
+        Assert.InRange(await PeakOfAsync("big"), 500 << 20, 700 << 20);
+        Assert.InRange(await PeakOfAsync("small"), 1, 128 << 20);
+
+        async Task<long> PeakOfAsync(string name) =>
+            (await swarm.JsonAsync("activity", "show", $"memory/{name}")).GetProperty("peakMemoryBytes").GetInt64();
+    }
+
+    [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
     public async Task Calls_of_one_activity_see_neither_the_files_nor_the_changes_of_the_others()
     {

@@ -14,8 +14,8 @@ internal sealed class FunctionHost : IDisposable
 {
     private const int MicrosPerTick = 10_000;
 
-    // An idle host counts against no activity's memory.
-    private const long MaxIdleBytes = 1L << 30;
+    // What a call leaves in its host counts against no activity's limit, and adds to the peak of later calls.
+    private const long MaxReusedBytes = 128L << 20;
 
     private readonly ProcessRunner _runner;
     private readonly UnixSocket _socket;
@@ -100,7 +100,7 @@ internal sealed class FunctionHost : IDisposable
         (OutputPipe output, OutputPipe error) = Redirect(child, null, null);
         ProgramUsage used = UsageOf(child);
         _runner.Limits.Watch.Move(child, Confinement.None);
-        if (hasOrphans || MemoryMonitor.HeldBy(child.Pid) > MaxIdleBytes)
+        if (hasOrphans || used.PeakMemoryBytes > MaxReusedBytes)
         {
             child.Signal(Libc.SignalKill);
             await _ended;
