@@ -25,6 +25,10 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>Is called with downloaded files before they replace anything; null for no call.</summary>
     internal Func<IEnumerable<OutputFile>, Task>? Admit { get; init; }
 
+    /// <summary>Whether no holder delivers the data, be it lost before the transfer or during it.</summary>
+    internal static bool IsUnavailable(SwarmException failure) =>
+        failure.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable or ErrorCode.TransferFailed;
+
     /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {

@@ -192,7 +192,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 _saved[activity] = files;
             }
         }
-        catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable)
+        catch (SwarmException lost) when (Download.IsUnavailable(lost))
         {
             lock (_lock)
             {

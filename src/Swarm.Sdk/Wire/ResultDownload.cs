@@ -300,7 +300,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _written[activity.Index] =
                 [.. results.Files.Select(file => Path.GetFullPath(Path.Combine(folder, file.Path)))];
         }
-        catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable)
+        catch (SwarmException lost) when (Download.IsUnavailable(lost))
         {
             _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
                 + (hadFiles ? "; its folder still holds what was saved earlier" : "");

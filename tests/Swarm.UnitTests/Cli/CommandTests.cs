@@ -268,6 +268,24 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Contains("has not ended yet", swarm.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(Swarm.Model.ErrorCode.InputMissing)]
+    [InlineData(Swarm.Model.ErrorCode.TransferFailed)]
+    public async Task Data_get_names_an_activity_whose_holder_is_lost_before_or_during_the_transfer(
+        Swarm.Model.ErrorCode code)
+    {
+        _agent.Status.Features.Add(Feature.All.Select(feature => feature.Name));
+        _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Completed } };
+        _agent.Listed.Activities.Add(
+            new Swarm.Protocol.V1.ActivitySummary { Name = "scan", Agent = "b", State = ActivityState.Completed });
+        _agent.Located.Files.Add(ModelCodec.Encode(new OutputFile("out.txt", 5, Digest.Of("hello"u8), false)));
+        _agent.FetchFailure = code;
+        CliRunner swarm = new();
+
+        Assert.Equal(4, await swarm.RunAsync("data", "get", "c1", $"{_agent.Folder}/out", "-a", _agent.Socket));
+        Assert.Contains("'scan' on b", swarm.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Data_put_and_get_round_trip()
     {

@@ -119,6 +119,10 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>What <c>Locate</c> answers.</summary>
     public LocateReply Located { get; set; } = new();
 
+    public ListActivitiesReply Listed { get; } = new();
+
+    public ErrorCode FetchFailure { get; set; }
+
     /// <summary>The deadline of the last <c>Locate</c> call, or null if it had none.</summary>
     public DateTimeOffset? LocateDeadline { get; private set; }
 
@@ -164,10 +168,10 @@ public sealed class FakeControl : IAsyncDisposable
 
     private static RpcException Lost() => new(new Status(StatusCode.Unavailable, "the connection broke"));
 
-    private RpcException Refused()
+    private RpcException Refused(ErrorCode? code = null)
     {
         Metadata trailers = [];
-        trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(Refusal));
+        trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(code ?? Refusal));
         return IsStarting ? Swarm.Agent.Control.ControlErrors.Starting()
             : new RpcException(new Status(StatusCode.FailedPrecondition, RefusalText), trailers);
     }
@@ -243,6 +247,11 @@ public sealed class FakeControl : IAsyncDisposable
     private async IAsyncEnumerable<FetchChunk> FetchAsync(FetchRequest request)
     {
         await Task.CompletedTask;
+        if (FetchFailure != ErrorCode.None)
+        {
+            throw Refused(FetchFailure);
+        }
+
         Assert(Digest.TryParse(request.Reference, out Digest digest) && Blobs.ContainsKey(digest));
         byte[] bytes = Blobs[digest];
         const int Piece = 1000;
@@ -294,7 +303,7 @@ public sealed class FakeControl : IAsyncDisposable
             fake.Answer(() => fake.Show(request));
 
         public override Task<ListActivitiesReply> ListActivities(
-            ListActivitiesRequest request, ServerCallContext context) => fake.Answer(() => new ListActivitiesReply());
+            ListActivitiesRequest request, ServerCallContext context) => fake.Answer(() => fake.Listed);
 
         public override Task WatchCampaign(
             WatchCampaignRequest request,
