@@ -79,7 +79,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     internal StateBlobStore StateBlobs { get; }
 
-    internal UploadRetry UploadRetry => new(() => _location.Broker.IsMoving?.Invoke() == true, _time);
+    internal UploadRetry UploadRetry => new(() => _location.Broker.IsMoving?.Invoke() == true, HasReplicas, _time);
 
     internal UploadLeases Leases { get; }
 
@@ -302,11 +302,12 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
                 return new AppendOutcome.Unknown("the log is being copied to its replicas");
             }
 
-            bool hasReplicas = _location.Broker.CurrentUrls?.Invoke().Count > 1;
-            return TrackOutcome(hasReplicas && outcome is AppendOutcome.Unknown lost
+            return TrackOutcome(HasReplicas() && outcome is AppendOutcome.Unknown lost
                 ? new AppendOutcome.Unknown($"{lost.Message}; {BrokerErrors.MajorityRemedy}") : outcome);
         }
     }
+
+    private bool HasReplicas() => _location.Broker.CurrentUrls?.Invoke().Count > 1;
 
     // A server forwards appends to a leader that is cut off, and they are lost without a reply. A copy reaches the next
     // leader sooner than a retry after the timeout. The first request stays open, because the leader may be just slow.

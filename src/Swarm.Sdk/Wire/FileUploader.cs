@@ -73,6 +73,22 @@ internal sealed class FileUploader(FailoverConnection link)
     private async ValueTask PutFileAsync(
         int agent, LocalFile file, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
     {
+        try
+        {
+            await SendFileAsync(agent, file, campaign, progress, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException refusal) when (refusal.Trailers.Get(Protocol.WireProtocol.CodeTrailer) is not null)
+        {
+            string detail = $"'{Printable.Of(NameOf(file.Carried))}': {refusal.Status.Detail}";
+            throw new RpcException(new Status(refusal.StatusCode, detail, refusal), refusal.Trailers);
+        }
+    }
+
+    private static string NameOf(Model.CarriedFile carried) => UserFiles.PathOf(carried.Path) ?? carried.Path;
+
+    private async ValueTask SendFileAsync(
+        int agent, LocalFile file, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
+    {
         Model.CarriedFile carried = file.Carried;
         if (carried.SizeBytes >= Upload.MinAskedBytes)
         {
@@ -92,8 +108,7 @@ internal sealed class FileUploader(FailoverConnection link)
         {
             throw new SwarmException(
                 Model.ErrorCode.ChecksumMismatch,
-                $"'{UserFiles.PathOf(carried.Path) ?? carried.Path}' changed while it was being sent. Dispatch again "
-                + "when nothing is writing to it.");
+                $"'{NameOf(carried)}' changed while it was being sent. Dispatch again when nothing is writing to it.");
         }
     }
 

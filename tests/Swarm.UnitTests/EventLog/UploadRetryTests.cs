@@ -15,11 +15,12 @@ public sealed class UploadRetryTests
     {
         SkippingTime time = new();
         long began = time.GetTimestamp();
-        UploadRetry retry = new(() => isMoving, time);
+        UploadRetry retry = new(() => isMoving, () => true, time);
 
         SwarmException failure = await Assert.ThrowsAsync<SwarmException>(
             async () => await retry.RunAsync<int>(() => throw new SwarmException(code, "no"), CancellationToken.None));
 
         Assert.Equal((code, TimeSpan.FromSeconds(waits ? 45 : 0)), (failure.Code, time.GetElapsedTime(began)));
+        Assert.Equal(code == ErrorCode.BrokerUnavailable, failure.Message.Contains("a majority of its replicas"));
     }
 }

@@ -65,6 +65,20 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refused_file_of_a_campaign_is_named()
+    {
+        (_agent.MaxPutBytes, _agent.Refusal, _agent.RefusalText) = (0, ErrorCode.BrokerUnavailable, "no log");
+        await File.WriteAllTextAsync(Path.Combine(_agent.Folder.FullName, "in.txt"), "hello");
+        Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
+        campaign.Run("a", "true").Reads("in.txt");
+        using SwarmClient client = _agent.Connect();
+
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client));
+
+        Assert.Equal((ErrorCode.BrokerUnavailable, "'in.txt': no log"), (refused.Code, refused.Message));
+    }
+
+    [Fact]
     public async Task A_large_campaign_is_uploaded_and_submitted_by_digest()
     {
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
