@@ -262,7 +262,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         await foreach (LogChunk chunk in PeerCalls.ReadAsync(
             lease.Connection, client => client.Logs(request, cancellationToken: cancellationToken), cancellationToken))
         {
-            yield return new TaskOutputChunk(chunk.Content.Memory, chunk.IsError);
+            yield return PeerLogs.Read(chunk);
         }
     }
 

@@ -250,11 +250,7 @@ internal sealed class PeerService : Peer.PeerBase
                 $"activity {query.Activity} did not run on {_identity.Self}, or its output is no longer stored");
         await foreach (TaskOutputChunk piece in pieces.WithCancellation(call.CancellationToken))
         {
-            yield return new LogChunk
-            {
-                Content = UnsafeByteOperations.UnsafeWrap(piece.Content),
-                IsError = piece.IsError,
-            };
+            yield return PeerLogs.Write(piece);
         }
     }
 

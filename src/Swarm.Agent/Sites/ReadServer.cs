@@ -230,7 +230,9 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
         await foreach (V1.LogChunk chunk in
             context.Runs.ReadLogsAsync(status.Activity, read.Follow, read.TailLines, token))
         {
-            await write(new V1.SiteChunk { Content = chunk.Content, IsError = chunk.IsError });
+            await write(chunk.HasOffset
+                ? new V1.SiteChunk { Content = chunk.Content, IsError = chunk.IsError, Offset = chunk.Offset }
+                : new V1.SiteChunk { Content = chunk.Content, IsError = chunk.IsError });
         }
     }
 }

@@ -155,7 +155,9 @@ internal sealed class SiteContent(
         await foreach (V1.SiteChunk chunk in
             reader.ReadAsync(new V1.SiteRead { Delegation = id.Text, Logs = query }, cancellationToken))
         {
-            yield return new V1.LogChunk { Content = chunk.Content, IsError = chunk.IsError };
+            yield return chunk.HasOffset
+                ? new V1.LogChunk { Content = chunk.Content, IsError = chunk.IsError, Offset = chunk.Offset }
+                : new V1.LogChunk { Content = chunk.Content, IsError = chunk.IsError };
         }
     }
 

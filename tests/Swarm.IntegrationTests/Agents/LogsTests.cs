@@ -33,6 +33,24 @@ public sealed class LogsTests
         Assert.Equal("hello\n", await following);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task The_final_lines_of_another_agents_log_come_with_their_offset()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        CampaignGraph graph = Orders.Graph([], Orders.Sh("say", "echo one; echo two") with { Placement = new("beta") });
+        await alpha.SubmitAsync(graph, allowUnplaceable: true);
+        CampaignOwner owner = await alpha.QueryAsync(core => core.Queries.Find(graph.Id)!.Owner);
+        using CancellationTokenSource limit = new(s_timeout);
+        ActivityRequestHandler handler = alpha.Get<ActivityRequestHandler>();
+        LogsRequest request = new() { Campaign = graph.Id.Text, Activity = "say", Follow = true };
+        await TextOf(handler.LogsAsync(request, owner, limit.Token));
+
+        LogChunk last = await handler.LogsAsync(new(request) { TailLines = 1 }, owner, limit.Token).SingleAsync();
+
+        Assert.Equal(("two\n", 4UL), (last.Content.ToStringUtf8(), last.Offset));
+    }
+
     private static async Task<string> TextOf(IAsyncEnumerable<LogChunk> chunks)
     {
         StringBuilder text = new();

@@ -36,7 +36,12 @@ internal sealed class ActivityLogReader(AgentFolders folders, TimeProvider time)
             {
                 while (ReadChunk(files[i].Path, ref read[i]) is { Length: > 0 } chunk)
                 {
-                    yield return new V1.LogChunk { Content = ByteString.CopyFrom(chunk), IsError = files[i].IsError };
+                    yield return new V1.LogChunk
+                    {
+                        Content = ByteString.CopyFrom(chunk),
+                        IsError = files[i].IsError,
+                        Offset = (ulong)(read[i] - chunk.Length),
+                    };
                 }
             }
 

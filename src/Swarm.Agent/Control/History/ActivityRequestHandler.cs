@@ -185,7 +185,7 @@ internal sealed class ActivityRequestHandler(
     {
         await foreach (V1.LogChunk chunk in chunks)
         {
-            yield return new TaskOutputChunk(chunk.Content.Memory, chunk.IsError);
+            yield return PeerLogs.Read(chunk);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Google.Protobuf;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
@@ -28,7 +27,7 @@ internal sealed class RemoteLogReader(ICoreReader reader, GrpcPeerTransport peer
         await foreach (TaskOutputChunk piece in
             peers.LogsAsync(member.Agent, member.Endpoint, query, cancellationToken))
         {
-            yield return new V1.LogChunk { Content = ByteString.CopyFrom(piece.Content.Span), IsError = piece.IsError };
+            yield return PeerLogs.Write(piece);
         }
     }
 

@@ -1,8 +1,9 @@
+using Google.Protobuf;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers.Contracts;
 
-/// <summary>Converts <see cref="PeerLogQuery"/> to and from its protobuf message.</summary>
+/// <summary>Converts log queries and their chunks to and from protobuf messages.</summary>
 internal static class PeerLogs
 {
     internal static PeerLogsRequest Write(PeerLogQuery query) => new()
@@ -13,6 +14,21 @@ internal static class PeerLogs
         Follow = query.Follow,
         TailLines = query.TailLines,
     };
+
+    /// <summary>The message shares the chunk's bytes.</summary>
+    internal static LogChunk Write(TaskOutputChunk piece)
+    {
+        LogChunk chunk = new() { Content = UnsafeByteOperations.UnsafeWrap(piece.Content), IsError = piece.IsError };
+        if (piece.Offset is { } offset)
+        {
+            chunk.Offset = offset;
+        }
+
+        return chunk;
+    }
+
+    internal static TaskOutputChunk Read(LogChunk chunk) =>
+        new(chunk.Content.Memory, chunk.IsError, chunk.HasOffset ? chunk.Offset : null);
 
     /// <summary>Parses a request.</summary>
     /// <exception cref="FormatException">It is malformed.</exception>
