@@ -11,4 +11,7 @@ public class SwarmException(ErrorCode code, string message, Exception? inner = n
 
     /// <summary>What was unavailable, if work can wait for it.</summary>
     internal Outage? Outage { get; init; }
+
+    /// <summary>The bytes that are kept of a file whose transfer has failed.</summary>
+    internal long ReceivedBytes { get; init; }
 }

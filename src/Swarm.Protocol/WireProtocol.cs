@@ -23,6 +23,9 @@ public static class WireProtocol
     /// <summary>The trailer with which a starting agent says that a call may be repeated at any agent.</summary>
     internal const string StartingTrailer = "swarm-starting";
 
+    /// <summary>The trailer with the bytes that the agent keeps of a file whose transfer to it has failed.</summary>
+    internal const string ReceivedTrailer = "swarm-received";
+
     /// <summary>The response header of an agent that could not catch up with the log before it answered.</summary>
     internal const string OutdatedHeader = "swarm-outdated";
 

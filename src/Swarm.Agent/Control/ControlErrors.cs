@@ -1,3 +1,4 @@
+using System.Globalization;
 using Grpc.Core;
 using Swarm.Protocol;
 
@@ -10,6 +11,11 @@ internal static class ControlErrors
     {
         Metadata trailers = [];
         trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(refusal.Code));
+        if (refusal.ReceivedBytes > 0)
+        {
+            trailers.Add(WireProtocol.ReceivedTrailer, refusal.ReceivedBytes.ToString(CultureInfo.InvariantCulture));
+        }
+
         return new RpcException(new Status(StatusOf(refusal.Code), refusal.Message, refusal), trailers);
     }
 

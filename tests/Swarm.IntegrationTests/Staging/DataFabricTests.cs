@@ -335,6 +335,19 @@ public sealed class DataFabricTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_transfer_that_breaks_off_says_how_much_is_kept()
+    {
+        byte[] content = new byte[1 << 20];
+        new Random(3).NextBytes(content);
+        Digest digest = await _a.Store.ImportAsync(content, CancellationToken.None);
+        _net.Breaks = 3;
+
+        FetchOutcome broken = await _b.Fabric.FetchAsync(digest, content.Length, CancellationToken.None);
+
+        Assert.Equal((ErrorCode.TransferFailed, content.Length * 7L / 8), (broken.Code, broken.ReceivedBytes));
+    }
+
+    [Fact]
     public async Task A_requested_replica_resumes_at_its_offset()
     {
         byte[] content = new byte[1 << 20];

@@ -273,7 +273,7 @@ internal sealed class DataRequestHandler(
             FetchOutcome found = await fabric.FetchAsync(at, caller, [], cancellationToken);
             if (!found.Succeeded)
             {
-                throw new SwarmException(found.Code, found.Reason);
+                throw new SwarmException(found.Code, found.Reason) { ReceivedBytes = found.ReceivedBytes };
             }
 
             return at.WhyNot(found.Digest) is { } why
@@ -352,7 +352,10 @@ internal sealed class DataRequestHandler(
             {
                 string cause = store.Quarantined.Any(damaged => damaged.Digest == file.Digest)
                     ? $"; the copy at '{facts.Agent}' was changed after it was stored, and is in quarantine" : "";
-                throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}{cause}");
+                throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}{cause}")
+                {
+                    ReceivedBytes = fetched.ReceivedBytes,
+                };
             }
         }
 

@@ -32,6 +32,7 @@ internal sealed class HolderTransfer(
     private readonly MovedBytes _moved = new();
     private readonly ConcurrentDictionary<AgentId, long> _stripedBytes = [];
     private long _reachedBytes;
+    private long _resumedBytes;
 
     internal async Task<FetchOutcome> RunAsync(IReadOnlyList<DataOffer> offers)
     {
@@ -57,7 +58,10 @@ internal sealed class HolderTransfer(
             reasons.Add($"{offer.Holder}: {failure.Message}");
         }
 
-        return new FetchOutcome(code, default, 0, string.Join("; ", reasons));
+        return new FetchOutcome(code, default, 0, string.Join("; ", reasons))
+        {
+            ReceivedBytes = Math.Max(_resumedBytes, _reachedBytes),
+        };
 
         // Only some holders of a blob may have it marked executable.
         FetchOutcome Success(DataOffer source) => new(ErrorCode.None, source.Digest, source.SizeBytes, "")
@@ -145,7 +149,7 @@ internal sealed class HolderTransfer(
         await store.ReceiveAsync(
             offer.Digest,
             offer.SizeBytes,
-            (offset, token) => OpenAsync(offer, offset, 0, flow, token),
+            (offset, token) => OpenAsync(offer, _resumedBytes = offset, 0, flow, token),
             () => offer.ModeMask,
             stopping);
     }
