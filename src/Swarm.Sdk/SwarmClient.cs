@@ -373,21 +373,18 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>Streams an activity's standard output and standard error.</summary>
+    /// <remarks>A log that is followed continues after a lost connection, while its attempt runs.</remarks>
     public async IAsyncEnumerable<LogPiece> LogsAsync(
         LogQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        LogsRequest request = new()
+        IAsyncEnumerable<LogPiece> pieces = query.Follow
+            ? new ResumingLog(_link, await ResumingLog.PinAsync(this, query, cancellationToken).ConfigureAwait(false))
+                .ReadAsync(cancellationToken)
+            : StreamAsync((c, r, o) => c.ActivityLogs(r, o), CampaignMapper.Of(query), cancellationToken)
+                .Select(CampaignMapper.Of);
+        await foreach (LogPiece piece in pieces.ConfigureAwait(false))
         {
-            Campaign = query.Campaign,
-            Activity = query.Activity,
-            Attempt = query.Attempt,
-            Follow = query.Follow,
-            TailLines = query.TailLines,
-        };
-        await foreach (LogChunk chunk in
-            StreamAsync((c, r, o) => c.ActivityLogs(r, o), request, cancellationToken).ConfigureAwait(false))
-        {
-            yield return CampaignMapper.Of(chunk);
+            yield return piece;
         }
     }
 
@@ -598,11 +595,6 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>Writes the bytes of a digest or an output file to a stream, verified.</summary>
-    internal Task FetchAsync(
-        Model.Digest digest, Stream newFile, Action<int> onModeMask, CancellationToken cancellationToken) =>
-        new ResumingFetch(_link, digest.ToString(), newFile) { OnModeMask = onModeMask, LeavesHoles = true }
-            .RunAsync(digest, cancellationToken);
-
     internal Task FetchAsync(
         string reference, Model.Digest? expected, Stream destination, CancellationToken cancellationToken) =>
         new ResumingFetch(_link, reference, destination).RunAsync(expected, cancellationToken);

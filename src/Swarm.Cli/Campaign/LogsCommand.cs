@@ -6,6 +6,7 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -94,7 +95,9 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         List<byte>[] pending = [[], []];
         try
         {
-            await foreach (LogPiece piece in client.LogsAsync(query, cancellationToken))
+            await foreach (LogPiece piece in query.Follow
+                ? new ResumingLog(client.Connection, query).ReadAsync(cancellationToken)
+                : client.LogsAsync(query, cancellationToken))
             {
                 List<byte> line = pending[piece.IsError ? 1 : 0];
                 foreach (byte next in piece.Content.Span)
@@ -109,7 +112,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             }
         }
         catch (SwarmException lost) when (
-            lost is not ({ Code: ErrorCode.NotAllowed } or { InnerException: Sdk.Wire.CutOffException }))
+            lost is not ({ Code: ErrorCode.NotAllowed } or { InnerException: CutOffException }))
         {
             // An unreachable agent must not hide the logs on the others.
             lock (_output)

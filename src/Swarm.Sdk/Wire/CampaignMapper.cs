@@ -80,6 +80,15 @@ internal static class CampaignMapper
             EmptyDirectories = [.. wire.EmptyDirectories],
         };
 
+    internal static LogsRequest Of(LogQuery query) => new()
+    {
+        Campaign = query.Campaign,
+        Activity = query.Activity,
+        Attempt = query.Attempt,
+        Follow = query.Follow,
+        TailLines = query.TailLines,
+    };
+
     internal static LogPiece Of(LogChunk wire) => new(wire.Content.Memory, wire.IsError);
 
     internal static PutReceipt Of(PutReply wire) =>

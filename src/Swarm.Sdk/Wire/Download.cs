@@ -41,7 +41,8 @@ internal sealed class Download(SwarmClient client, string reference)
         string full = Path.GetFullPath(path);
         string target = Directory.Exists(full) || path.EndsWith('/')
             ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
-        await SaveBatchAsync([new Part(file, target)], new SavedTimes(), cancellationToken).ConfigureAwait(false);
+        Part part = new(file, target) { IsListed = Listed(places).Contains(file.Digest) };
+        await SaveBatchAsync([part], new SavedTimes(), cancellationToken).ConfigureAwait(false);
         return [target];
     }
 
@@ -56,7 +57,8 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>Lists the files; it is an error if there is none.</summary>
     internal async Task<DataPlaces> LocateAsync(CancellationToken cancellationToken)
     {
-        DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
+        DataPlaces places = await new TransferWait(client.Connection, reference, isListed: false)
+            .RunAsync(token => client.LocateAsync(reference, token), cancellationToken).ConfigureAwait(false);
         return places.Files.Count + places.EmptyDirectories.Count > 0 ? places : throw new SwarmException(
             ErrorCode.InputMissing,
             $"No data was found for '{reference}'. List the outputs with 'swarm campaign show'.");
@@ -68,13 +70,19 @@ internal sealed class Download(SwarmClient client, string reference)
     internal async Task RequireAllAsync(DataPlaces places, CancellationToken cancellationToken)
     {
         foreach (Digest digest in places.Files.Where(file => file.SizeBytes > 0).Select(file => file.Digest)
-            .Except(places.Locations
-                .Where(copy => !copy.Agent.StartsWith(SiteNames.Prefix, StringComparison.Ordinal))
-                .Select(copy => copy.Digest)))
+            .Except(Listed(places)))
         {
-            await client.FetchAsync(digest, Stream.Null, _ => { }, cancellationToken).ConfigureAwait(false);
+            await client.FetchAsync(digest.ToString(), digest, Stream.Null, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    // Another site is named even if it does not answer.
+    private static HashSet<Digest> Listed(DataPlaces places) =>
+    [
+        .. places.Locations
+            .Where(copy => !copy.Agent.StartsWith(SiteNames.Prefix, StringComparison.Ordinal))
+            .Select(copy => copy.Digest),
+    ];
 
     private bool NamesFolderOf(OutputFile file)
     {
@@ -94,11 +102,12 @@ internal sealed class Download(SwarmClient client, string reference)
         }
 
         SavedTimes times = new();
+        HashSet<Digest> listed = Listed(places);
         List<Part> batch = [];
         long batchBytes = 0;
         foreach (OutputFile file in places.Files.OrderBy(file => file.WriteOrder))
         {
-            batch.Add(new Part(file, Below(full, file.Path)));
+            batch.Add(new Part(file, Below(full, file.Path)) { IsListed = listed.Contains(file.Digest) });
             batchBytes += file.SizeBytes;
             bool isLarge =
                 client.Connection.IsRemote ? batchBytes > RemoteBatchBytes : file.SizeBytes > MaxBatchedBytes;
@@ -208,8 +217,13 @@ internal sealed class Download(SwarmClient client, string reference)
             }
             else
             {
-                await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
-                    .ConfigureAwait(false);
+                ResumingFetch fetch = new(client.Connection, file.Digest.ToString(), stream)
+                {
+                    OnModeMask = mask => Restrict(temporary, mask),
+                    LeavesHoles = true,
+                    ListedAs = part.IsListed ? file.Path : null,
+                };
+                await fetch.RunAsync(file.Digest, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -228,6 +242,8 @@ internal sealed class Download(SwarmClient client, string reference)
     private sealed record Part(OutputFile File, string Target)
     {
         internal string Folder { get; } = Path.GetDirectoryName(Target)!;
+
+        internal bool IsListed { get; init; }
 
         internal string? Temporary { get; set; }
 

@@ -27,6 +27,9 @@ internal sealed class Reconnect(TimeProvider time, long? began = null)
     internal TimeSpan Limit =>
         TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, MinLimit.Ticks, s_maxLimit.Ticks));
 
+    /// <summary>Begins the wait anew, because the attempt that failed has made progress.</summary>
+    internal void Restart() => _lostAt = time.GetTimestamp();
+
     /// <summary>Reads from a stream. One that was open for a while has ended an outage, even without data.</summary>
     internal async ValueTask<bool> MoveNextAsync<T>(IAsyncEnumerator<T> stream)
     {

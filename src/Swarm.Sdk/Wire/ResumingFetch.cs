@@ -8,7 +8,6 @@ namespace Swarm.Sdk.Wire;
 /// <summary>Downloads and verifies one file, resuming at the same offset after a lost connection.</summary>
 internal sealed class ResumingFetch(FailoverConnection link, string reference, Stream destination)
 {
-    private readonly Reconnect _reconnect = new(link.Time);
     private IAsyncEnumerator<FetchChunk>? _chunks;
     private long _offset;
     private int _agent;
@@ -19,6 +18,9 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
 
     /// <summary>Whether the destination is a new file, in which zeros need not be written.</summary>
     internal bool LeavesHoles { get; init; }
+
+    /// <summary>The file's name if a holder has just listed it, or else null.</summary>
+    internal string? ListedAs { get; init; }
 
     /// <summary>Writes all bytes to the destination.</summary>
     /// <param name="expected">The expected digest; null to use the one in the first response.</param>
@@ -32,10 +34,10 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
         SparseWriter? sparse = LeavesHoles ? new(destination) : null;
         Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write =
             sparse is null ? destination.WriteAsync : sparse.WriteAsync;
+        TransferWait wait = new(link, ListedAs ?? reference, ListedAs is not null);
         try
         {
-            while (await _reconnect.RunAsync(NextAsync, IsTransient, cancellationToken).ConfigureAwait(false)
-                is { } chunk)
+            while (await wait.RunAsync(NextAsync, cancellationToken).ConfigureAwait(false) is { } chunk)
             {
                 if (chunk.File?.Digest is { } reported)
                 {
@@ -68,8 +70,6 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
         }
     }
 
-    private static bool IsTransient(Exception failure) => failure is RpcException call && RpcErrors.IsUnreachable(call);
-
     // The next chunk, or null at the end. After a failure the next agent is asked for the rest.
     private async Task<FetchChunk?> NextAsync(CancellationToken cancellationToken)
     {
@@ -85,10 +85,15 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
         {
             return await _chunks.MoveNextAsync().ConfigureAwait(false) ? _chunks.Current : null;
         }
-        catch (RpcException)
+        catch (RpcException failure)
         {
+            // An agent that answers keeps the part that it has fetched.
             _failedAgent = link.Name;
-            link.FailOver(_agent);
+            if (RpcErrors.IsUnreachable(failure))
+            {
+                link.FailOver(_agent);
+            }
+
             await CloseAsync().ConfigureAwait(false);
             throw;
         }

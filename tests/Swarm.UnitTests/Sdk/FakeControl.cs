@@ -110,6 +110,12 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>What <c>ActivityLogReader</c> answers.</summary>
     public List<LogChunk> Logs { get; } = [];
 
+    /// <summary>Replaces <see cref="Logs"/>; the call fails with what it throws.</summary>
+    public Func<LogsRequest, IEnumerable<LogChunk>>? ReadLogs { get; set; }
+
+    /// <summary>Runs before each <c>Fetch</c> and <c>Locate</c>, which fail with what it throws.</summary>
+    public Action? Fetching { get; set; }
+
     /// <summary>What <c>ListAgents</c> answers.</summary>
     public ListAgentsReply Agents { get; set; } = new();
 
@@ -247,6 +253,7 @@ public sealed class FakeControl : IAsyncDisposable
     private async IAsyncEnumerable<FetchChunk> FetchAsync(FetchRequest request)
     {
         await Task.CompletedTask;
+        Fetching?.Invoke();
         if (FetchFailure != ErrorCode.None)
         {
             throw Refused(FetchFailure);
@@ -333,7 +340,7 @@ public sealed class FakeControl : IAsyncDisposable
         public override async Task ActivityLogs(
             LogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context)
         {
-            await WriteAllAsync(fake.Logs.ToAsyncEnumerable(), responseStream);
+            await WriteAllAsync((fake.ReadLogs?.Invoke(request) ?? fake.Logs).ToAsyncEnumerable(), responseStream);
             await fake.SilenceAsync(context.CancellationToken);
         }
 
@@ -350,6 +357,7 @@ public sealed class FakeControl : IAsyncDisposable
         public override Task<LocateReply> Locate(LocateRequest request, ServerCallContext context) =>
             fake.Answer(() =>
             {
+                fake.Fetching?.Invoke();
                 fake.LocateDeadline = context.Deadline == DateTime.MaxValue ? null : context.Deadline;
                 return fake.Located;
             });

@@ -80,11 +80,11 @@ public sealed class FeatureTests : IAsyncLifetime
 
         SwarmException unary = await Assert.ThrowsAsync<SwarmException>(() => client.AgentsAsync(all: true));
         SwarmException stream = await Assert.ThrowsAsync<SwarmException>(
-            async () => await client.LogsAsync(new LogQuery("c1", "a") { Follow = true }).ToListAsync());
+            async () => await client.LogsAsync(new LogQuery("c1", "a", 1) { Follow = true }).ToListAsync());
 
         Assert.Contains("'list-all'", unary.Message, StringComparison.Ordinal);
         Assert.Contains("'follow'", stream.Message, StringComparison.Ordinal);
-        Assert.Equal(["AgentStatus", "ListCampaigns", "AgentStatus"], _agent.Calls);
+        Assert.Equal(["AgentStatus", "ShowCampaign", "AgentStatus"], _agent.Calls);
     }
 
     [Fact]

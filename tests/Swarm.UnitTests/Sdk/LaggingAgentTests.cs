@@ -177,17 +177,22 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_followed_log_does_not_wait_for_an_agent_that_is_cut_off()
+    public async Task A_followed_log_continues_at_another_agent_when_its_own_is_cut_off()
     {
+        LogChunk one = new() { Content = Google.Protobuf.ByteString.CopyFromUtf8("one\n") };
+        _behind.Logs.Add(one);
+        _ahead.Logs.AddRange([one, new() { Content = Google.Protobuf.ByteString.CopyFromUtf8("two\n") }]);
+        _ahead.Activities[$"a+{int.MaxValue}"] =
+            new() { Summary = new() { Attempt = 1, State = ActivityState.Running } };
         _behind.FallsSilent = true;
         _behind.ReachesLog = () => !_behind.Calls.Contains("ActivityLogs");
         using SwarmClient client = ConnectToBoth();
         client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
 
-        Swarm.Model.SwarmException ended = await Assert.ThrowsAsync<Swarm.Model.SwarmException>(
-            async () => await client.LogsAsync(new("c1", "a", 1, true, 0)).CountAsync());
+        List<string> lines = await client.LogsAsync(new("c1", "a", 1, true, 0))
+            .Select(piece => System.Text.Encoding.UTF8.GetString(piece.Content.Span)).ToListAsync();
 
-        Assert.Contains("was cut off from the log. Repeat the command", ended.Message);
+        Assert.Equal(["one\n", "two\n"], lines);
     }
 
     [Fact]

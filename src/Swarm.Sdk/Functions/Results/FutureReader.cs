@@ -115,7 +115,8 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
             string path = reader.PathOf(attachment.Path[prefix.Length..]);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             using FileStream file = File.Create(path);
-            await run.Client.FetchAsync(attachment.Digest, file, _ => { }, token).ConfigureAwait(false);
+            await new Wire.ResumingFetch(run.Client.Connection, $"{attachment.Digest}", file) { LeavesHoles = true }
+                .RunAsync(attachment.Digest, token).ConfigureAwait(false);
         }).ConfigureAwait(false);
 
         Digest digest = files.First(file => file.Path == prefix + ValueFiles.Value).Digest;
