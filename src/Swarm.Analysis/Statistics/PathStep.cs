@@ -9,7 +9,7 @@ namespace Swarm.Analysis.Statistics;
 /// <param name="Activity">Its index.</param>
 /// <param name="Agent">The agent of its latest attempt.</param>
 /// <param name="RetryMicros">The time in which earlier attempts used an agent.</param>
-/// <param name="RunMicros">The time for running and storing outputs.</param>
+/// <param name="RunMicros">The time for running, storing outputs and reporting them.</param>
 public sealed record PathStep(
     int Activity, string Name, string Agent, long WaitMicros, long RetryMicros, long StagingMicros, long RunMicros)
 {

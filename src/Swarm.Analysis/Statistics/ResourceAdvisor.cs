@@ -17,12 +17,17 @@ internal static class ResourceAdvisor
         (int cores, long memory, int gpus, long limit) = (0, 0, 0, 0);
         (long peak, long longest, int runs, bool ranOutOfMemory, bool timedOut) = (0, 0, 0, false, false);
         List<long> used = [];
+        bool isPartial = false;
         foreach (TracedActivity activity in activities)
         {
             Resources needs = activity.Definition.Needs;
             (cores, gpus) = (Math.Max(cores, needs.MilliCores), Math.Max(gpus, needs.Gpus));
             memory = Math.Max(memory, needs.MemoryBytes);
             limit = Math.Max(limit, activity.Definition.TimeLimitMicros);
+
+            // One that has run without completing may be the largest.
+            isPartial |= activity.State != ActivityState.Completed
+                && activity.Attempts.Any(attempt => attempt.RunningMicros > 0);
             foreach (TracedAttempt attempt in activity.Attempts)
             {
                 ranOutOfMemory |= attempt.Code == ErrorCode.OutOfMemory;
@@ -49,7 +54,7 @@ internal static class ResourceAdvisor
         baseline = runs < KindBaseline.EnoughRuns ? baseline : null;
         List<string> reasons = [];
         Resources suggested = new(
-            Cores(use, reasons), Memory(use, baseline, ranOutOfMemory, runs > 0, reasons), gpus);
+            Cores(use, isPartial, reasons), Memory(use, baseline, ranOutOfMemory, runs > 0, isPartial, reasons), gpus);
         long time = TimeLimit(use, baseline, timedOut, reasons);
         return reasons.Count == 0 ? use : use with
         {
@@ -91,11 +96,11 @@ internal static class ResourceAdvisor
         return (long)Math.Ceiling(wanted / step) * step;
     }
 
-    private static int Cores(ResourceUse use, List<string> reasons)
+    private static int Cores(ResourceUse use, bool isPartial, List<string> reasons)
     {
         (int requested, int used) = (use.Requested.MilliCores, use.UsedMilliCores);
         int fitting = Math.Max(1, (int)Math.Ceiling((used - 100) / 1000.0)) * 1000;
-        bool isIdle = used > 0 && used <= requested / 2 && fitting < requested;
+        bool isIdle = !isPartial && used > 0 && used <= requested / 2 && fitting < requested;
         if (!isIdle && !(used >= requested * Headroom && used - requested >= 500))
         {
             return requested;
@@ -107,7 +112,7 @@ internal static class ResourceAdvisor
     }
 
     private static long Memory(
-        ResourceUse use, KindBaseline? baseline, bool ranOut, bool hasSucceeded, List<string> reasons)
+        ResourceUse use, KindBaseline? baseline, bool ranOut, bool hasSucceeded, bool isPartial, List<string> reasons)
     {
         long requested = use.Requested.MemoryBytes;
         long peak = Math.Max(use.PeakMemoryBytes, baseline?.PeakMemoryBytes ?? 0);
@@ -120,7 +125,8 @@ internal static class ResourceAdvisor
         // The peak of a run that ended early says nothing about how little memory is enough.
         bool isTooLarge = peak > 0 && (hasSucceeded || baseline is { PeakMemoryBytes: > 0 })
             && peak <= requested / 3 && requested - MemoryFor(peak) >= NotableMemoryBytes;
-        if (!isTooLarge && !(requested == 0 ? peak >= NotableMemoryBytes : peak >= 0.95 * requested))
+        bool isTooSmall = requested > 0 && peak >= 0.95 * requested;
+        if (!isTooSmall && (isPartial || !(isTooLarge || (requested == 0 && peak >= NotableMemoryBytes))))
         {
             return requested;
         }

@@ -86,12 +86,9 @@ public sealed class TracedActivity
         {
             running = Math.Max(open.AssignedMicros, change.Micros - figures.KeepMicros - figures.RunMicros);
             delay = open.RunningMicros > 0 ? Math.Max(0, running - open.RunningMicros) : 0;
-            if (change.State != ActivityState.Completed && open.RunningMicros > 0)
-            {
-                // The figures of a failure omit the time for keeping its workspace.
-                running = Math.Min(running, open.RunningMicros);
-            }
 
+            // A result can arrive late, and the figures of a failure omit the time for keeping its workspace.
+            running -= delay;
             staging = Math.Max(open.AssignedMicros, running - figures.StagingMicros);
         }
 

@@ -48,9 +48,11 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     /// <summary>When it began to use its agent; 0 if the log does not show that it did.</summary>
     public long StartedMicros => StagingMicros > 0 ? StagingMicros : RunningMicros;
 
-    /// <summary>The time for which it has used its agent.</summary>
-    public long BusyMicros(long nowMicros) =>
-        StartedMicros == 0 ? 0 : Math.Max(0, (IsOpen ? nowMicros : EndedMicros) - StartedMicros);
+    /// <summary>The time for which it has used its agent, without the delay of a result.</summary>
+    public long BusyMicros(long nowMicros) => StartedMicros == 0 ? 0 : Math.Max(
+        0,
+        (IsOpen ? nowMicros : EndedMicros) - StartedMicros
+            - (State == ActivityState.Completed ? ReportDelayMicros : 0));
 
     /// <summary>The linked site for which an agent's name stands; null for a real agent.</summary>
     internal static string? SiteOf(string agent) =>

@@ -123,6 +123,35 @@ public sealed class CampaignStatisticsTests
         Assert.Null(CampaignStatistics.Of(_campaign.Trace(), baselines).Resources[0].Suggested);
     }
 
+    [Theory]
+    [InlineData(8192, 300, false)]
+    [InlineData(0, 300, false)]
+    [InlineData(310, 300, true)]
+    public void A_step_with_a_canceled_activity_is_only_advised_to_raise_its_request(
+        long memoryMib, long peakMib, bool isAdvised)
+    {
+        Resources needs = new(8000, memoryMib * Mebibyte);
+        _campaign.Succeed(_campaign.Add("work-1", needs), usage: new(Second, peakMib * Mebibyte));
+        _campaign.Mark(_campaign.Begin(_campaign.Add("work-2", needs), "a"), ActivityState.Canceled);
+
+        Assert.Equal(
+            isAdvised ? new Resources(8000, 480 * Mebibyte) : null,
+            Assert.Single(CampaignStatistics.Of(_campaign.Trace()).Resources).Suggested);
+    }
+
+    [Fact]
+    public void A_late_result_is_neither_a_wait_nor_work()
+    {
+        _campaign.SucceedLate(_campaign.Add("work"), seconds: 20, delay: 56);
+
+        CampaignStatistics stats = CampaignStatistics.Of(_campaign.Trace(ActivityState.Completed));
+
+        Assert.Equal(
+            (0, 20 * Second, 20 * Second),
+            (stats.Total.WaitMicros.Max, stats.Total.RunMicros.Max, stats.Total.CumulativeMicros));
+        Assert.Equal([new PathStep(0, "work", "a", 0, 0, 0, 76 * Second)], stats.CriticalPath);
+    }
+
     [Fact]
     public void Absurd_figures_from_an_agent_do_not_overflow()
     {

@@ -61,6 +61,13 @@ internal sealed class ScriptedCampaign
         long outputBytes = 100) =>
         End(Begin(activity, agent, wait), seconds, ActivityState.Completed, ErrorCode.None, null, usage, outputBytes);
 
+    internal int SucceedLate(int activity, double seconds, double delay)
+    {
+        Begin(activity, "a");
+        Now += delay;
+        return End(activity, seconds, ActivityState.Completed, ErrorCode.None, null, null, 0);
+    }
+
     internal int Fail(
         int activity, string message, string agent = "a", ErrorCode code = ErrorCode.ExitCode, double seconds = 1,
         ProgramUsage? usage = null) =>

@@ -69,6 +69,13 @@ internal sealed class CampaignWatch
     internal CampaignChange? LastOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
 
+    /// <summary>
+    /// When an activity's latest attempt was reported as running, or null. A start that is counted back from a late
+    /// result must not be later.
+    /// </summary>
+    internal long? RunningMicrosOf(ActivityId activity) =>
+        _histories.GetValueOrDefault(activity.Campaign)?.RunningMicrosOf(activity.Index);
+
     /// <summary>The changes that completed activities with a warning, and are their latest.</summary>
     internal IReadOnlyList<CampaignChange> WarningsOf(CampaignId campaign) =>
         _histories.GetValueOrDefault(campaign)?.Warnings() ?? [];
@@ -114,6 +121,7 @@ internal sealed class CampaignWatch
         private readonly List<CampaignChange> _changes = [];
         private readonly List<CampaignChange> _warnings = [];
         private CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
+        private long[] _runningMicros = new long[graph.Activities.Count];
         private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // The most changes that no waiting watcher wants. One that only awaits the end wants none of them.
@@ -130,6 +138,12 @@ internal sealed class CampaignWatch
                 if (change.Activity >= 0)
                 {
                     _last[change.Activity] = change;
+                    if (!change.State.IsFinal())
+                    {
+                        _runningMicros[change.Activity] =
+                            change.State == ActivityState.Running ? change.BrokerMicros : 0;
+                    }
+
                     if (change is { State: ActivityState.Completed, Message.Length: > 0 })
                     {
                         _warnings.Add(change);
@@ -155,6 +169,7 @@ internal sealed class CampaignWatch
                 if (grown.Activities.Count > _last.Length)
                 {
                     Array.Resize(ref _last, grown.Activities.Count + (_last.Length / 4));
+                    Array.Resize(ref _runningMicros, _last.Length);
                 }
             }
         }
@@ -164,6 +179,14 @@ internal sealed class CampaignWatch
             lock (_gate)
             {
                 return _last[activity];
+            }
+        }
+
+        internal long? RunningMicrosOf(int activity)
+        {
+            lock (_gate)
+            {
+                return _runningMicros[activity] is > 0 and long micros ? micros : null;
             }
         }
 

@@ -44,9 +44,11 @@ internal static class SummaryMapper
     {
         ActivitySnapshot activity = campaign.Activity(index);
         ActivitySpec spec = campaign.Graph.Activities[index];
-        CampaignChange? last = watch.LastOf(new ActivityId(campaign.Graph.Id, index));
+        ActivityId id = new(campaign.Graph.Id, index);
+        CampaignChange? last = watch.LastOf(id);
         RunFigures figures = last?.Figures ?? RunFigures.None;
-        bool waited = activity.ReadyMicros > 0 && activity.BeganMicros > 0;
+        long began = Math.Min(activity.BeganMicros, watch.RunningMicrosOf(id) ?? long.MaxValue);
+        bool waited = activity.ReadyMicros > 0 && began > 0;
         V1.ActivitySummary summary = new()
         {
             Index = index,
@@ -59,8 +61,7 @@ internal static class SummaryMapper
             Code = new V1.ErrorCode { Number = (int)(last?.Code ?? ErrorCode.None) },
             Message = last?.Message ?? "",
             Note = activity.Note,
-            WaitedMicros =
-                waited ? Math.Max(0, activity.BeganMicros - activity.ReadyMicros - figures.StagingMicros) : 0,
+            WaitedMicros = waited ? Math.Max(0, began - activity.ReadyMicros - figures.StagingMicros) : 0,
             StagingMicros = figures.StagingMicros,
             RanMicros = figures.RunMicros,
             StagedBytes = figures.StagedBytes,

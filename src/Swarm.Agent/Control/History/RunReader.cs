@@ -106,6 +106,7 @@ internal sealed class RunReader(
         {
             Origin = campaign.OriginOf(index),
             LastChange = watch.LastOf(new ActivityId(campaign.Graph.Id, index)),
+            RunningMicros = watch.RunningMicrosOf(new ActivityId(campaign.Graph.Id, index)),
             OutsideDigests = campaign.OutsideDigests(index),
             Inputs = !withInputs ? null : campaign.Graph.Parents(index).ToArray().ToDictionary(
                 parent => parent,

@@ -19,6 +19,9 @@ internal sealed record RunSnapshot(CampaignGraph Graph, int Index, string Owner,
     /// <summary>Its latest change, or null.</summary>
     internal CampaignChange? LastChange { get; init; }
 
+    /// <summary>When its latest attempt was reported as running, or null.</summary>
+    internal long? RunningMicros { get; init; }
+
     /// <summary>The run whose result it adopted; null if it has its own.</summary>
     internal ActivityId? Origin { get; init; }
 
