@@ -12,6 +12,6 @@ public class SwarmException(ErrorCode code, string message, Exception? inner = n
     /// <summary>What was unavailable, if work can wait for it.</summary>
     internal Outage? Outage { get; init; }
 
-    /// <summary>The bytes that are kept of a file whose transfer has failed.</summary>
-    internal long ReceivedBytes { get; init; }
+    /// <summary>The bytes that are kept of a file whose holder was lost; null for any other failure.</summary>
+    internal long? ReceivedBytes { get; init; }
 }

@@ -23,7 +23,7 @@ public static class WireProtocol
     /// <summary>The trailer with which a starting agent says that a call may be repeated at any agent.</summary>
     internal const string StartingTrailer = "swarm-starting";
 
-    /// <summary>The trailer with the bytes that the agent keeps of a file whose transfer to it has failed.</summary>
+    /// <summary>The trailer with the bytes that the agent keeps of a file whose holder it has lost.</summary>
     internal const string ReceivedTrailer = "swarm-received";
 
     /// <summary>The response header of an agent that could not catch up with the log before it answered.</summary>

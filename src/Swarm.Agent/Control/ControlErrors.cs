@@ -11,9 +11,9 @@ internal static class ControlErrors
     {
         Metadata trailers = [];
         trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(refusal.Code));
-        if (refusal.ReceivedBytes > 0)
+        if (refusal.ReceivedBytes is { } bytes)
         {
-            trailers.Add(WireProtocol.ReceivedTrailer, refusal.ReceivedBytes.ToString(CultureInfo.InvariantCulture));
+            trailers.Add(WireProtocol.ReceivedTrailer, bytes.ToString(CultureInfo.InvariantCulture));
         }
 
         return new RpcException(new Status(StatusOf(refusal.Code), refusal.Message, refusal), trailers);

@@ -66,6 +66,13 @@ internal static class LogsCommand
         {
             await ExplainSilenceAsync(options.Query, client, context, cancellationToken);
         }
+        else if (options.Query.Follow
+            && (await client.ShowActivityAsync(options.Query.Campaign, options.Query.Activity, cancellationToken))
+                .Summary is { } now && !now.State.IsFinal())
+        {
+            context.Terminal.WriteMessage($"This attempt has ended, and '{Printable.Of(now.Name, 60)}' runs again. "
+                + "'swarm campaign logs --follow' follows every attempt.");
+        }
 
         return ExitCode.Done;
     }

@@ -169,6 +169,7 @@ internal static class RunCommand
         open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
         using SwarmClient client = SwarmClient.Connect(agents);
+        client.Connection.OnNote = context.Terminal.WriteMessage;
         using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         int code = ExitCode.Done;

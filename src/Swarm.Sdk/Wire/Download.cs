@@ -33,6 +33,23 @@ internal sealed class Download(SwarmClient client, string reference)
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
         DataPlaces places = await LocateAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await SaveAsync(places, path, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.TransferFailed)
+        {
+            throw new SwarmException(
+                lost.Code,
+                $"'{Printable.Of(reference)}' cannot be fetched ({lost.Message}). Start the agents that are down "
+                + "('swarm agent list --all'), and fetch again.",
+                lost);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> SaveAsync(
+        DataPlaces places, string path, CancellationToken cancellationToken)
+    {
         if (places is not { Files: [{ } file], EmptyDirectories.Count: 0 } || NamesFolderOf(file))
         {
             return await SaveAllAsync(places, path, cancellationToken).ConfigureAwait(false);

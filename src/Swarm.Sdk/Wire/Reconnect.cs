@@ -27,7 +27,7 @@ internal sealed class Reconnect(TimeProvider time, long? began = null)
     internal TimeSpan Limit =>
         TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, MinLimit.Ticks, s_maxLimit.Ticks));
 
-    /// <summary>Begins the wait anew, because the attempt that failed has made progress.</summary>
+    /// <summary>Begins the wait anew, because there is progress, or reason to expect it.</summary>
     internal void Restart() => _lostAt = time.GetTimestamp();
 
     /// <summary>Reads from a stream. One that was open for a while has ended an outage, even without data.</summary>

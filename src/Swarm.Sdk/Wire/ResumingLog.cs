@@ -140,6 +140,7 @@ internal sealed class ResumingLog(FailoverConnection link, LogQuery query)
                 || (now.Attempt == query.Attempt && !CampaignMapper.Of(now.State).IsFinal()))
             {
                 _activeAt = link.Time.GetTimestamp();
+                _reconnect.Restart();
             }
 
             return _activeAt is { } at && link.Time.GetElapsedTime(at) < s_grace;

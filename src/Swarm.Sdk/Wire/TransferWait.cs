@@ -5,8 +5,8 @@ using Swarm.Protocol;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// Repeats a call for which the agent fetches a file, if the file's holder is lost after it has listed the file or
-/// sent a part of it. The agent keeps that part, and each time it grows the wait begins anew.
+/// Repeats a call for which the agent fetches a file, if the file's holder is lost after it has listed or offered
+/// the file. The agent keeps the part that has arrived, and each time that grows the wait begins anew.
 /// </summary>
 /// <param name="link">The connection to the agents.</param>
 /// <param name="name">The file, for the note.</param>
@@ -14,7 +14,7 @@ namespace Swarm.Sdk.Wire;
 internal sealed class TransferWait(FailoverConnection link, string name, bool isListed)
 {
     private readonly Reconnect _reconnect = new(link.Time);
-    private long _receivedBytes;
+    private long _receivedBytes = -1;
     private int _failures;
 
     /// <summary>Returns the first result, or throws the failure that is not transient or comes too late.</summary>
@@ -43,13 +43,13 @@ internal sealed class TransferWait(FailoverConnection link, string name, bool is
             _reconnect.Restart();
         }
 
-        bool waits = (isListed || _receivedBytes > 0) && Download.IsUnavailable(RpcErrors.Of(call, ""));
+        bool waits = (isListed || _receivedBytes >= 0) && Download.IsUnavailable(RpcErrors.Of(call, ""));
 
         // The first failure is judged twice, and only then is the limit known.
         if (waits && ++_failures == 2)
         {
             link.OnNote?.Invoke($"Note: the download of '{Printable.Of(name)}' waits for its holder, for up to "
-                + $"{(int)_reconnect.Limit.TotalMinutes} minutes: {call.Status.Detail.TrimEnd('.')}.");
+                + $"{(int)_reconnect.Limit.TotalMinutes} minutes more: {call.Status.Detail.TrimEnd('.')}.");
         }
 
         return waits;

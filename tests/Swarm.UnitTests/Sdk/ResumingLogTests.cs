@@ -37,8 +37,8 @@ public sealed class ResumingLogTests : IAsyncLifetime
         await FollowAsync(0, call => call switch
         {
             1 => Broken(Chunk("one\ntw", 0), Chunk("err\n", 0, true)),
-            < 20 => Broken(),
-            20 => Broken(Chunk("one\n", 0)),
+            < 60 => Broken(),
+            60 => Broken(Chunk("one\n", 0)),
             _ => [Chunk("one\n", 0), Chunk("two\nthree\n", 4), Chunk("err\nmore\n", 0, true)],
         });
 

@@ -28,11 +28,12 @@ public sealed class TransferWaitTests : IAsyncLifetime
 
     // The first call lists the file, and for a digest or a path it also fetches it.
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_transfer_that_broke_off_continues_when_its_holder_returns(int broken)
+    [InlineData(1, 0)]
+    [InlineData(1, 2)]
+    [InlineData(2, 2)]
+    public async Task A_transfer_that_broke_off_continues_when_its_holder_returns(int broken, long bytes)
     {
-        Assert.Equal("hello", await SaveAsync(call => call == broken ? Broken(2)
+        Assert.Equal("hello", await SaveAsync(call => call == broken ? Broken(bytes)
             : call > broken && WaitedSeconds < 100 ? Missing() : null));
 
         Assert.Contains("waits for its holder, for up to 2 minutes", Assert.Single(_notes));
@@ -65,8 +66,10 @@ public sealed class TransferWaitTests : IAsyncLifetime
                 new Swarm.Protocol.V1.DataLocation { Agent = holder, Digest = ModelCodec.Encode(s_digest) });
         }
 
-        await Assert.ThrowsAsync<SwarmException>(() => SaveAsync(call => call > 1 ? Missing() : null));
+        SwarmException lost =
+            await Assert.ThrowsAsync<SwarmException>(() => SaveAsync(call => call > 1 ? Missing() : null));
 
+        Assert.StartsWith("'c1/a' cannot be fetched", lost.Message);
         Assert.InRange(WaitedSeconds, min, max);
     }
 

@@ -273,7 +273,10 @@ internal sealed class DataRequestHandler(
             FetchOutcome found = await fabric.FetchAsync(at, caller, [], cancellationToken);
             if (!found.Succeeded)
             {
-                throw new SwarmException(found.Code, found.Reason) { ReceivedBytes = found.ReceivedBytes };
+                throw new SwarmException(found.Code, $"'{Printable.Of(reference)}': {found.Reason}")
+                {
+                    ReceivedBytes = found.ReceivedBytes,
+                };
             }
 
             return at.WhyNot(found.Digest) is { } why

@@ -57,7 +57,7 @@ internal sealed class BlobClient : IDisposable
             || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             // The handler reports its connect timeout as a cancellation.
-            string reason = error.GetBaseException().Message;
+            string reason = error is OperationCanceledException ? "no answer" : error.GetBaseException().Message;
             throw new RpcException(new Status(StatusCode.Unavailable, reason, error));
         }
 

@@ -16,8 +16,8 @@ internal sealed record FetchOutcome(ErrorCode Code, Digest Digest, long Bytes, s
     /// <summary>What was unavailable, if work can wait for it.</summary>
     internal Outage? Outage { get; init; }
 
-    /// <summary>The bytes that had arrived when the transfer failed.</summary>
-    internal long ReceivedBytes { get; init; }
+    /// <summary>The bytes that had arrived when a holder was lost; null after any other failure.</summary>
+    internal long? ReceivedBytes { get; init; }
 
     /// <summary>Whether the source file is executable.</summary>
     internal bool Executable { get; init; }

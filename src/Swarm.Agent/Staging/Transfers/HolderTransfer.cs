@@ -46,6 +46,7 @@ internal sealed class HolderTransfer(
 
         List<string> reasons = [];
         ErrorCode code = ErrorCode.TransferFailed;
+        bool isLost = false;
         foreach (DataOffer offer in offers)
         {
             SwarmException? failure = await TransferAsync(offer);
@@ -55,12 +56,13 @@ internal sealed class HolderTransfer(
             }
 
             code = failure.Code == ErrorCode.ChecksumMismatch ? failure.Code : code;
+            isLost |= failure.Code is ErrorCode.TransferFailed or ErrorCode.PeerUnreachable;
             reasons.Add($"{offer.Holder}: {failure.Message}");
         }
 
         return new FetchOutcome(code, default, 0, string.Join("; ", reasons))
         {
-            ReceivedBytes = Math.Max(_resumedBytes, _reachedBytes),
+            ReceivedBytes = isLost ? Math.Max(_resumedBytes, _reachedBytes) : null,
         };
 
         // Only some holders of a blob may have it marked executable.
