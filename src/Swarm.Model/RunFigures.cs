@@ -10,6 +10,7 @@ namespace Swarm.Model;
 public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, long RunMicros = 0, long KeepMicros = 0)
 {
     private const int MaxEnvironmentLength = 16_384;
+    private const long LateResultMicros = 1_000_000;
     private const string WorkerLabel = "worker: ";
 
     /// <summary>Nothing was measured.</summary>
@@ -33,6 +34,14 @@ public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, lo
     /// <summary>The worker that ran the attempt, which the first line of the environment names; null if none.</summary>
     internal string? Worker => Environment.StartsWith(WorkerLabel, StringComparison.Ordinal)
         ? Environment[WorkerLabel.Length..].Split('\n')[0] : null;
+
+    /// <summary>
+    /// When a program started. Counting back from its result is the more exact, unless that arrived late.
+    /// </summary>
+    /// <param name="countedBack">The time of the result, less the measured times.</param>
+    /// <param name="reported">When the attempt was reported as running; null if it was not.</param>
+    internal static long StartOf(long countedBack, long? reported) =>
+        reported is { } micros && countedBack - micros >= LateResultMicros ? micros : countedBack;
 
     internal RunFigures OnWorker(string name) => this with
     {

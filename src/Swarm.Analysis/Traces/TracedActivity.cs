@@ -85,10 +85,14 @@ public sealed class TracedActivity
         if (change.Figures is { } figures && (figures.RunMicros > 0 || figures.StagingMicros > 0 || running == 0))
         {
             running = Math.Max(open.AssignedMicros, change.Micros - figures.KeepMicros - figures.RunMicros);
-            delay = open.RunningMicros > 0 ? Math.Max(0, running - open.RunningMicros) : 0;
+            if (open.RunningMicros > 0)
+            {
+                // The figures of a failure omit the time for keeping its workspace.
+                delay = running - (change.State == ActivityState.Completed
+                    ? RunFigures.StartOf(running, open.RunningMicros) : Math.Min(running, open.RunningMicros));
+                running -= delay;
+            }
 
-            // A result can arrive late, and the figures of a failure omit the time for keeping its workspace.
-            running -= delay;
             staging = Math.Max(open.AssignedMicros, running - figures.StagingMicros);
         }
 

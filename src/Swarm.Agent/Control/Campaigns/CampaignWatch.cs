@@ -69,10 +69,7 @@ internal sealed class CampaignWatch
     internal CampaignChange? LastOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
 
-    /// <summary>
-    /// When an activity's latest attempt was reported as running, or null. A start that is counted back from a late
-    /// result must not be later.
-    /// </summary>
+    /// <summary>When an activity's latest attempt was reported as running, or null.</summary>
     internal long? RunningMicrosOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.RunningMicrosOf(activity.Index);
 

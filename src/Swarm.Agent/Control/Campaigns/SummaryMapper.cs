@@ -47,7 +47,7 @@ internal static class SummaryMapper
         ActivityId id = new(campaign.Graph.Id, index);
         CampaignChange? last = watch.LastOf(id);
         RunFigures figures = last?.Figures ?? RunFigures.None;
-        long began = Math.Min(activity.BeganMicros, watch.RunningMicrosOf(id) ?? long.MaxValue);
+        long began = RunFigures.StartOf(activity.BeganMicros, watch.RunningMicrosOf(id));
         bool waited = activity.ReadyMicros > 0 && began > 0;
         V1.ActivitySummary summary = new()
         {

@@ -55,9 +55,9 @@ internal static class ProvenanceEncoder
             wire.Reused |= figures.IsReused;
             wire.Environment = figures.Environment;
             wire.EndedMicros = last.BrokerMicros;
-            wire.StartedMicros = Math.Min(
+            wire.StartedMicros = RunFigures.StartOf(
                 Math.Clamp(last.BrokerMicros - figures.KeepMicros - figures.RunMicros, 0, last.BrokerMicros),
-                run.RunningMicros ?? long.MaxValue);
+                run.RunningMicros);
             wire.Usage = new V1.ProgramUsage
             {
                 CpuMicros = figures.Usage.CpuMicros,
