@@ -337,10 +337,7 @@ public sealed class DataFabricTests : IAsyncLifetime
     [Fact]
     public async Task A_transfer_that_breaks_off_says_how_much_is_kept()
     {
-        byte[] content = new byte[1 << 20];
-        new Random(3).NextBytes(content);
-        Digest digest = await _a.Store.ImportAsync(content, CancellationToken.None);
-        _net.Breaks = 3;
+        (byte[] content, Digest digest) = await OfferWithThreeBreaksAsync();
 
         FetchOutcome broken = await _b.Fabric.FetchAsync(digest, content.Length, CancellationToken.None);
 
@@ -350,10 +347,7 @@ public sealed class DataFabricTests : IAsyncLifetime
     [Fact]
     public async Task A_requested_replica_resumes_at_its_offset()
     {
-        byte[] content = new byte[1 << 20];
-        new Random(3).NextBytes(content);
-        Digest digest = await _a.Store.ImportAsync(content, CancellationToken.None);
-        _net.Breaks = 3;
+        (byte[] content, Digest digest) = await OfferWithThreeBreaksAsync();
 
         SwarmException broken = await Assert.ThrowsAsync<SwarmException>(async () =>
             await _net.KeepAsync(_b.Agent, "", digest, content.Length, CancellationToken.None));
@@ -465,5 +459,14 @@ public sealed class DataFabricTests : IAsyncLifetime
             ActivityOutcome.Failed failed = await _b.Fail(Orders.Of(graph, "use", 1, ("make", _a.Agent, hostile)));
             Assert.Equal(ErrorCode.BadReference, failed.Code);
         }
+    }
+
+    private async Task<(byte[] Content, Digest Digest)> OfferWithThreeBreaksAsync()
+    {
+        byte[] content = new byte[1 << 20];
+        new Random(3).NextBytes(content);
+        Digest digest = await _a.Store.ImportAsync(content, CancellationToken.None);
+        _net.Breaks = 3;
+        return (content, digest);
     }
 }
