@@ -238,6 +238,19 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Empty(swarm.Output);
     }
 
+    [Theory]
+    [InlineData(ActivityState.Queued, true)]
+    [InlineData(ActivityState.Completed, false)]
+    public async Task A_followed_attempt_says_if_its_activity_runs_again(ActivityState state, bool runsAgain)
+    {
+        _agent.Activities["a"] = new() { Summary = new() { Name = "a", State = state } };
+        _agent.Logs.Add(new() { Content = Google.Protobuf.ByteString.CopyFromUtf8("tick\n") });
+        CliRunner swarm = new();
+
+        Assert.Equal(0, await swarm.RunAsync("activity", "logs", "a", "-f", "--attempt", "1", "-a", _agent.Socket));
+        Assert.Equal(runsAgain, swarm.Error.Contains("'a' runs again", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Followed_logs_tell_the_attempts_apart()
     {
