@@ -133,7 +133,7 @@ echo "Installed swarm $version as $command."
 [ -z "$previous" ] || echo "Running agents keep their version until they are restarted."
 missing=$(PATH=$PATH:$build scripts/install.sh --list run | paste -sd ' ')
 if [ -n "$missing" ] && command -v apt-get >/dev/null; then
-  echo "Agents, and --local, also need: sudo apt-get install $missing"
+  echo "Agents, and --local, also need: sudo $(printf %q "$source/scripts/apt-install.sh") $missing"
 elif [ -n "$missing" ]; then
   echo "This host lacks $missing; 'swarm agent doctor' says what needs them."
 fi

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that are missing, and nothing that is there.
+# Installs the Debian packages that are missing, and nothing that is there. It starts and enables no service.
 #
 #   scripts/install.sh GROUP|PACKAGE...      groups: run  test-default  test  bench  peers  faults  campaigns  all
 #   scripts/install.sh --list GROUP...       prints what is missing, one a line; installs nothing
@@ -152,28 +152,15 @@ if ! command -v apt-get >/dev/null || { [ ${#as_root[@]} -gt 0 ] && ! sudo -n tr
     echo "These packages are missing and may not be installed from here:"
     printf '  %s\n' "${missing[@]}"
     echo "Install them, then start again:"
-    echo "  sudo apt-get update && sudo apt-get install -y --no-install-recommends ${missing[*]}"
+    echo "  sudo $(printf %q "$PWD/scripts/apt-install.sh") ${missing[*]}"
   } >&2
   exit 2
 fi
 
 mkdir -p artifacts
 log=$PWD/artifacts/install.log
-apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -y -o DPkg::Lock::Timeout=300 "$@" >>"$log" 2>&1; }
-# Swarm starts a broker of its own, on loopback: Debian's service, which listens everywhere, is not wanted by anybody here.
-if [ -d /run/systemd/system ] && [[ " ${missing[*]} " == *" nats-server "* ]]; then
-  "${as_root[@]}" systemctl mask nats-server.service >>"$log" 2>&1
-  echo "Debian's nats-server service stays off (systemctl unmask nats-server.service)" >&2
-fi
-if [ -d /run/systemd/system ] && [[ " ${missing[*]} " == *" prometheus "* ]]; then
-  "${as_root[@]}" systemctl mask prometheus.service >>"$log" 2>&1
-  echo "Debian's prometheus service stays off (systemctl unmask prometheus.service)" >&2
-fi
-
-# Bare names first: on a fresh machine there are no package lists, and old lists can name files that are gone.
-echo "Installing ${missing[*]} (log: artifacts/install.log)" >&2
-apt install --no-install-recommends "${missing[@]}" \
-  || { apt update && apt install --no-install-recommends "${missing[@]}"; } \
+echo "Installing ${missing[*]}; their services stay off (log: artifacts/install.log)" >&2
+"${as_root[@]}" scripts/apt-install.sh "${missing[@]}" >>"$log" 2>&1 \
   || { tail -n 5 "$log" >&2; echo "install.sh: apt-get failed, see $log" >&2; exit 1; }
 
 for package in "${missing[@]}"; do
