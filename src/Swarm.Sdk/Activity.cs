@@ -367,23 +367,25 @@ public sealed partial class Activity
     /// </summary>
     public Activity ForEach(SampleSheet sheet)
     {
-        // A column of notes with line breaks cannot be sent, which matters only if the command uses it.
+        // A column that is repeated, or has notes with line breaks, matters only if the command uses it.
         string command = _draft.Line ?? string.Join(' ', _draft.Arguments);
-        (string Column, string Name)[] columns =
+        (int Column, string Name)[] columns =
         [
-            .. sheet.Columns
-                .Select(column => (Column: column, Name: string.Concat(
-                    column.Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c))))
-                .Where(one => command.Contains($"{{{one.Name}}}", StringComparison.Ordinal)
-                    || !sheet.Any(row => ElementGrid.ContainsSeparator(row[one.Column]))),
+            .. from column in sheet.Named
+               group column by string.Concat(
+                   sheet.NameOf(column).Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c)) into alike
+               let isUsed = command.Contains($"{{{alike.Key}}}", StringComparison.Ordinal)
+               let column = isUsed ? sheet.OneOf(alike.Key, [.. alike]) : alike.First()
+               where isUsed || !sheet.Any(row => ElementGrid.ContainsSeparator(row.Cells[column]))
+               select (column, alike.Key),
         ];
-        _draft.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row[one.Column]))
+        _draft.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row.Cells[one.Column]))
             .FirstOrDefault(ElementGrid.ContainsSeparator);
         _draft.HasGrid = true;
         _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
             _draft.Options.GetValueOrDefault(ElementGrid.Option),
             [.. columns.Select(one => one.Name)],
-            [.. sheet.Select(row => string.Join('\t', columns.Select(one => row[one.Column])))]);
+            [.. sheet.Select(row => string.Join('\t', columns.Select(one => row.Cells[one.Column])))]);
         return this;
     }
 

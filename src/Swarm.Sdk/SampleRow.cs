@@ -1,29 +1,30 @@
+using Swarm.Sdk.Sheets;
+
 namespace Swarm.Sdk;
 
 /// <summary>One row of a <see cref="SampleSheet"/>.</summary>
 public sealed class SampleRow
 {
     private readonly SampleSheet _sheet;
-    private readonly string[] _cells;
+    private readonly SheetRecord _record;
 
-    internal SampleRow(SampleSheet sheet, int line, string[] cells)
-    {
-        _sheet = sheet;
-        _cells = cells;
-        Line = line;
-    }
+    internal SampleRow(SampleSheet sheet, SheetRecord record) => (_sheet, _record) = (sheet, record);
 
     /// <summary>The line of the file on which it begins, from 1.</summary>
-    public int Line { get; }
+    public int Line => _record.Line;
 
     /// <summary>All cells, also those of columns without a name.</summary>
-    internal IReadOnlyList<string> Cells => _cells;
+    internal IReadOnlyList<string> Cells => _record.Cells;
 
     /// <summary>
     /// The text of a cell, without surrounding spaces. Case is ignored unless it tells columns apart.
     /// </summary>
-    /// <exception cref="SwarmException">There is no such column.</exception>
-    public string this[string column] => _cells[_sheet.IndexOf(column)];
+    /// <exception cref="SwarmException">There is no such column, or several that differ.</exception>
+    public string this[string column] => _record.Cells[_sheet.IndexOf(column)];
+
+    /// <summary>The text of a cell with its surrounding spaces, and in a TSV file with its quotes.</summary>
+    /// <exception cref="SwarmException">There is no such column, or several that differ.</exception>
+    public string Verbatim(string column) => _sheet.Table.Dialect.Verbatim(_record, _sheet.IndexOf(column));
 
     /// <summary>The text of a cell, quoted as one word for <see cref="Campaign.Bash"/> or a command line.</summary>
     /// <exception cref="SwarmException">There is no such column.</exception>

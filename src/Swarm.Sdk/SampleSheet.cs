@@ -1,28 +1,26 @@
 using System.Collections;
+using System.Collections.Concurrent;
+using Swarm.Sdk.Sheets;
 
 namespace Swarm.Sdk;
 
 /// <summary>The rows of a CSV or TSV file, read by <c>Campaign.ReadSheet</c>. It has at least one row.</summary>
 public sealed class SampleSheet : IReadOnlyList<SampleRow>
 {
-    private readonly Dictionary<string, int> _exact = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _anyCase = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, int> _asked = new(StringComparer.Ordinal);
+    private readonly ILookup<string, int> _anyCase;
     private readonly SampleRow[] _rows;
 
-    internal SampleSheet(string file, string folder, string[] header, IEnumerable<(int Line, string[] Cells)> rows)
+    internal SampleSheet(string file, string folder, SheetTable table)
     {
-        (FileName, Folder) = (file, folder);
-        foreach ((int index, string name) in header.Index().Where(column => column.Item.Length > 0))
-        {
-            _exact[name] = index;
-            _anyCase.TryAdd(name, index);
-        }
-
-        Columns = [.. header.Where(name => name.Length > 0)];
-        _rows = [.. rows.Select(row => new SampleRow(this, row.Line, row.Cells))];
+        (FileName, Folder, Table) = (file, folder, table);
+        Named = [.. Enumerable.Range(0, table.Header.Cells.Length).Where(i => NameOf(i).Length > 0)];
+        Columns = [.. Named.Select(NameOf).Distinct()];
+        _anyCase = Named.ToLookup(NameOf, StringComparer.OrdinalIgnoreCase);
+        _rows = [.. table.Rows.Select(row => new SampleRow(this, row))];
     }
 
-    /// <summary>The names of the columns, in order. Columns without a name are left out.</summary>
+    /// <summary>The names of the columns, in order and each once. Columns without a name are left out.</summary>
     public IReadOnlyList<string> Columns { get; }
 
     /// <inheritdoc/>
@@ -33,6 +31,11 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
 
     /// <summary>The folder at which the paths in its cells start.</summary>
     internal string Folder { get; }
+
+    internal SheetTable Table { get; }
+
+    /// <summary>The positions of the columns that have a name.</summary>
+    internal IReadOnlyList<int> Named { get; }
 
     /// <inheritdoc/>
     public SampleRow this[int index] => _rows[index];
@@ -47,14 +50,41 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    internal int IndexOf(string column) =>
-        _exact.TryGetValue(column, out int index) || _anyCase.TryGetValue(column, out index) ? index
-        : throw new SwarmException(
+    internal string NameOf(int position) => Table.Header.Cells[position];
+
+    internal int IndexOf(string column) => _asked.GetOrAdd(column, static (name, sheet) => sheet.Find(name), this);
+
+    /// <summary>The first of the columns that a name can mean.</summary>
+    /// <exception cref="SwarmException">They differ in some row.</exception>
+    internal int OneOf(string name, IReadOnlyList<int> columns) =>
+        _rows.FirstOrDefault(row => columns.Any(i => row.Cells[i] != row.Cells[columns[0]])) is not { } differing
+            ? columns[0]
+            : throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"The sample sheet '{Printable.Of(FileName)}' has the column '{Printable.Of(name, 60)}' "
+                + $"{(columns.Count == 2 ? "twice" : $"{columns.Count} times")}, with different values in line "
+                + $"{differing.Line}: "
+                + Printable.Of(string.Join(", ", columns.Select(i => $"'{NameOf(i)}' is column {i + 1}")), 400)
+                + ". Rename all but one of them.");
+
+    private int Find(string column)
+    {
+        int[] alike = [.. _anyCase[column]];
+        if (alike.Length > 0)
+        {
+            return OneOf(column, Array.FindAll(alike, i => NameOf(i) == column) is [_, ..] exact ? exact : alike);
+        }
+
+        string preamble = !Table.HasPreamble ? ""
+            : $" Line {Table.Header.Line} is its header, because the text above looks like a comment or a title. If "
+                + "that is the header, name all its columns, and put a name that starts with '#' in double quotes.";
+        throw new SwarmException(
             ErrorCode.CampaignInvalid,
             $"The sample sheet '{Printable.Of(FileName)}' has no column '{Printable.Of(column, 60)}'. "
             + (EditDistance.Nearest(column, Columns) is { } meant
                 ? $"Did you mean '{Printable.Of(meant, 60)}'?"
-                : $"Its columns are: {Printable.Of(string.Join(", ", Columns), 400)}."));
+                : $"Its columns are: {Printable.Of(string.Join(", ", Columns), 400)}.{preamble}"));
+    }
 
     private string KeyOf(SampleRow row, string column) => row[column] is { Length: > 0 } key
         ? key

@@ -8,12 +8,19 @@ internal static partial class SheetChecks
 {
     private const int MaxNamedLines = 5;
 
-    /// <summary>Warnings about rows that look like comments, dashes, units or totals. They still count.</summary>
+    /// <summary>Warnings about rows that look like comments, dashes, units or totals, and the reverse.</summary>
     internal static IEnumerable<string> WarningsFor(SampleSheet sheet)
     {
         if (sheet.Where(row => row.Cells[0].StartsWith('#')).ToArray() is [_, ..] comments)
         {
             yield return WarningFor(sheet, "starts with '#'", comments);
+        }
+
+        if (sheet.Table.DoubtfulComments is [int line, ..] skipped)
+        {
+            yield return $"line {line} of the sheet '{Printable.Of(sheet.FileName)}' is skipped as a comment, although "
+                + $"it has a value for each column{Others(skipped)}; put the first value of a sample in double quotes, "
+                + "and begin a comment with '##'";
         }
 
         if (sheet.Where(row => IsDashes(row.Cells)).ToArray() is [_, ..] dashes)
@@ -63,30 +70,30 @@ internal static partial class SheetChecks
         }
     }
 
-    private static string WarningFor(SampleSheet sheet, string what, params SampleRow[] rows)
-    {
-        string others = string.Join(", ", rows.Take(1..MaxNamedLines).Select(row => row.Line))
-            + (rows.Length > MaxNamedLines ? $" and {rows.Length - MaxNamedLines} more" : "");
-        return $"line {rows[0].Line} of the sheet '{Printable.Of(sheet.FileName)}' {what}, and counts as a sample"
-            + (rows.Length > 1 ? $" (also line {others})" : "") + "; to leave it out, begin it with '#' and a space";
-    }
+    private static string WarningFor(SampleSheet sheet, string what, params SampleRow[] rows) =>
+        $"line {rows[0].Line} of the sheet '{Printable.Of(sheet.FileName)}' {what}, and counts as a sample"
+        + $"{Others([.. rows.Select(row => row.Line)])}; to leave it out, begin it with '##'";
+
+    private static string Others(IReadOnlyList<int> lines) => lines.Count < 2 ? ""
+        : $" (also line {string.Join(", ", lines.Take(1..MaxNamedLines))}"
+            + (lines.Count > MaxNamedLines ? $" and {lines.Count - MaxNamedLines} more)" : ")");
 
     // A unit stands above a column of numbers, and the row has no number itself.
     private static bool IsUnits(SampleSheet sheet) =>
-        sheet.Columns.All(column => NumberOf(sheet[0][column]) is null)
-        && sheet.Columns.Any(column => Unit().IsMatch(sheet[0][column]) && NumberOf(sheet[1][column]) is not null);
+        sheet.Named.All(i => NumberOf(sheet[0].Cells[i]) is null)
+        && sheet.Named.Any(i => Unit().IsMatch(sheet[0].Cells[i]) && NumberOf(sheet[1].Cells[i]) is not null);
 
     private static bool IsTotals(SampleSheet sheet, SampleRow row)
     {
-        string label = sheet.Columns.Select(column => row[column]).FirstOrDefault(cell => cell.Length > 0, "");
+        string label = sheet.Named.Select(i => row.Cells[i]).FirstOrDefault(cell => cell.Length > 0, "");
         return TotalLabel().IsMatch(label)
-            || (row == sheet[^1] && sheet.Count > 2 && row[sheet.Columns[0]].Length == 0
-                && sheet[0][sheet.Columns[0]].Length > 0 && sheet.Columns.Any(column => IsSum(sheet, column)));
+            || (row == sheet[^1] && sheet.Count > 2 && row.Cells[sheet.Named[0]].Length == 0
+                && sheet[0].Cells[sheet.Named[0]].Length > 0 && sheet.Named.Any(i => IsSum(sheet, i)));
     }
 
-    private static bool IsSum(SampleSheet sheet, string column) =>
-        NumberOf(sheet[^1][column]) is { } total and not 0
-        && Math.Abs(sheet.SkipLast(1).Sum(row => NumberOf(row[column]) ?? 0) - total) <= Math.Abs(total) * 1e-6;
+    private static bool IsSum(SampleSheet sheet, int column) =>
+        NumberOf(sheet[^1].Cells[column]) is { } total and not 0
+        && Math.Abs(sheet.SkipLast(1).Sum(row => NumberOf(row.Cells[column]) ?? 0) - total) <= Math.Abs(total) * 1e-6;
 
     private static double? NumberOf(string cell) =>
         double.TryParse(cell.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out double number)

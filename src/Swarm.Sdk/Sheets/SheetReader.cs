@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Swarm.Sdk.Sheets;
 
@@ -15,10 +13,7 @@ internal sealed partial class SheetReader(string name)
 
     internal const int MaxColumns = 16_384;
 
-    private const int MaxHeaderLine = 100;
-
     private static readonly char[] s_delimiters = ['\t', ',', ';'];
-    private static readonly char[] s_blanks = [' ', '\t', '\n', '\u00A0', '\u202F', '\u200B', '\uFEFF', '\u001A'];
 
     /// <summary>Reads a file.</summary>
     /// <param name="path">The full path.</param>
@@ -55,117 +50,143 @@ internal sealed partial class SheetReader(string name)
 
     private SampleSheet Parse(string text, string? section, string folder)
     {
-        Range table = SheetSections.TableIn(text, section, Refusal);
-        int linesAbove = text.AsSpan(0, table.Start.Value).Count('\n');
-        text = text[table];
-        (int start, int skippedLines, char delimiter) = FindHeader(text);
-        List<(int Line, string[] Cells)> rows = Records(text[start..], linesAbove + skippedLines, delimiter);
+        (Range range, string? heading) = SheetSections.TableIn(text, section, Refusal);
+        int firstLine = text.AsSpan(0, range.Start.Value).Count('\n') + 1;
+        text = text[range];
+        (int start, char[] delimiters) = FindHeader(text);
+        SwarmException? firstRefusal = null;
+        foreach (SheetDialect dialect in delimiters.SelectMany(delimiter => DialectsOf(text[start..], delimiter)))
+        {
+            try
+            {
+                List<int> comments = [];
+                List<SheetRecord> rows =
+                    Records(text[start..], firstLine + text.AsSpan(0, start).Count('\n'), dialect, comments);
+                SheetTable table = rows.Count == 0
+                    ? throw NoRows(heading is null ? "is empty" : $"has an empty section in line {firstLine}")
+                    : SheetSections.HoldsSettings(heading) ? SheetSections.SettingsOf(heading, rows, dialect)
+                    : TableOf(rows, dialect);
+                bool hasPreamble = text.AsSpan(0, start).Contains('#') || table.Header.Line > rows[0].Line;
+                return new SampleSheet(
+                    name, folder, table with { DoubtfulComments = comments, HasPreamble = hasPreamble });
+            }
+            catch (SwarmException refusal)
+            {
+                firstRefusal ??= refusal;
+            }
+        }
+
+        throw firstRefusal!;
+    }
+
+    // Standard TSV has no quoting, but spreadsheets and R write it. If each line has all its tabs, each line is a
+    // record, so a quote that would join lines or values is text.
+    private static IEnumerable<SheetDialect> DialectsOf(string text, char delimiter)
+    {
+        SheetDialect quoted = new(delimiter);
+        if (delimiter != '\t' || !text.Contains('"'))
+        {
+            return [quoted];
+        }
+
+        bool joinsValues = quoted.Split(text, 1).Any(one =>
+            one.Record.Text.Contains('\n') || one.Record.Text.AsSpan().Count('\t') >= one.Record.Cells.Length);
+        SheetDialect standard = quoted with { HasQuotes = false };
+        return joinsValues && text.Contains('\t') ? [standard, quoted] : [quoted, standard];
+    }
+
+    private SheetTable TableOf(List<SheetRecord> rows, SheetDialect dialect)
+    {
         if (rows.Count < 2)
         {
-            throw Refusal(
-                rows.Count > 0 ? "has no row below its header"
-                    : table.Equals(Range.All) ? "is empty" : $"has an empty section in line {linesAbove + 1}",
-                "Write the names of the columns in the first row, and one sample in each further row");
+            throw NoRows("has no row below its header");
         }
 
         // A spreadsheet pads a title above the table to the table's width.
         int first = rows.FindIndex(row => row.Cells.Count(cell => cell.Length > 0) > 1);
         first = first > 0 && first < rows.Count - 1 && rows[first].Cells.All(cell => !IsNumber(cell))
             && rows.Take(first).All(row => row.Cells is [{ Length: > 0 }, _, ..]) ? first : 0;
-        (int headerLine, string[] header) = rows[first];
-        header = header[..(Array.FindLastIndex(header, column => column.Length > 0) + 1)];
-        if (header.Where(column => column.Length > 0).CountBy(column => column).FirstOrDefault(one => one.Value > 1)
-            .Key is { } twice)
+        (int headerLine, string[] header, _) = rows[first];
+        int named = WidthOf(header);
+        foreach ((int line, string[] cells, _) in rows.Skip(first + 1))
         {
-            throw Refusal(
-                $"has the column '{Printable.Of(twice, 60)}' twice in line {headerLine}", "Rename one of them");
-        }
-
-        rows.RemoveRange(0, first + 1);
-        foreach ((int line, string[] cells) in rows)
-        {
-            if (cells.Length < header.Length || cells.Skip(header.Length).Any(cell => cell.Length > 0))
+            // A value under an empty name is valid. In a row of another length than the header, it was shifted.
+            if (cells.Length < named || (WidthOf(cells) > named && cells.Length != header.Length))
             {
                 throw Refusal(
-                    $"has {cells.Length} value(s) in line {line}, but {header.Length} column(s) in line {headerLine}",
+                    $"has {cells.Length} value(s) in line {line}, but {named} column(s) in line {headerLine}",
                     SheetChecks.IsDashes(cells) ? "Remove this line of dashes"
-                    : cells.Length < header.Length
-                        ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {Describe(delimiter)} "
+                    : header.Length == 1 && line == rows[1].Line
+                        ? $"Remove line {headerLine} if it is a title or a code fence, or else name every column"
+                    : cells.Length < named
+                        ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {dialect.Name} "
                             + "for each empty one"
-                        : "Name every column, and put double quotes around a value that contains a "
-                            + $"{Describe(delimiter)}");
+                        : $"Name every column, and put double quotes around a value that contains a {dialect.Name}");
             }
         }
 
-        return new SampleSheet(name, folder, header, rows);
+        return new SheetTable(dialect, rows[first], rows[(first + 1)..]);
     }
 
-    // The header is the first line that is not blank, a comment or Excel's "sep=" line; it decides the delimiter.
-    private (int Start, int SkippedLines, char Delimiter) FindHeader(string text)
+    // The header is the first line that is not blank, a comment or Excel's "sep=" line. Its likeliest delimiter comes
+    // first, and then the one that the standard of the file's extension defines.
+    private (int Start, char[] Delimiters) FindHeader(string text)
     {
         char? declared = null;
-        char byExtension = Path.GetExtension(name).ToUpperInvariant() is ".TSV" or ".TAB" or ".TXT" ? '\t' : ',';
-        int start = 0;
-        for (int skipped = 0; skipped < MaxHeaderLine && start < text.Length; skipped++)
+        string extension = Path.GetExtension(name).ToUpperInvariant();
+        char standard = extension is ".TSV" or ".TAB" or ".TXT" ? '\t' : ',';
+        for (int start = 0, end; start < text.Length; start = end + 1)
         {
-            int end = text.IndexOf('\n', start) is >= 0 and var found ? found : text.Length;
-            string line = text[start..end];
+            string line = LineAt(text, start);
+            end = start + line.Length;
             string unquoted = Quoted().Replace(line, "");
             if (Separator().Match(line) is { Success: true } separator)
             {
                 declared = separator.Groups[1].Value[0];
             }
-            else if (line.Trim(s_blanks).Length > 0 && !IsComment(line, unquoted.IndexOfAny(s_delimiters) >= 0))
+            else if (line.Trim(SheetDialect.Blanks).Length > 0)
             {
-                char likely = unquoted.Trim(s_blanks).Contains('\t') && !unquoted.Contains(",\t") ? '\t'
+                char likely = unquoted.Trim(SheetDialect.Blanks).Contains('\t') && !unquoted.Contains(",\t") ? '\t'
                     : s_delimiters.MaxBy(delimiter => unquoted.AsSpan().Count(delimiter));
-                return (start, skipped, declared ?? (unquoted.Contains(likely) ? likely : byExtension));
+                if (!IsComment(line, unquoted.Contains(likely)) || NamesColumns(line, LineAt(text, end + 1), likely))
+                {
+                    bool fitsStandard = likely != standard && (line.Contains(standard) || extension == ".TSV");
+                    return (start, declared is not null || !unquoted.Contains(likely) ? [declared ?? standard]
+                        : fitsStandard ? [likely, standard] : [likely]);
+                }
             }
-
-            start = end + 1;
         }
 
-        return (0, 0, declared ?? byExtension);
+        return (0, [declared ?? standard]);
     }
 
-    private List<(int Line, string[] Cells)> Records(string text, int skippedLines, char delimiter)
+    private List<SheetRecord> Records(string text, int firstLine, SheetDialect dialect, List<int> doubtfulComments)
     {
-        string? malformed = null;
-        CsvConfiguration configuration = new(CultureInfo.InvariantCulture)
+        List<SheetRecord> rows = [];
+        foreach ((SheetRecord record, bool isMalformed) in dialect.Split(text, firstLine))
         {
-            Delimiter = delimiter.ToString(),
-            IgnoreBlankLines = false,
-            TrimOptions = TrimOptions.Trim,
-            WhiteSpaceChars = [' '],
-
-            // A quote inside an unquoted value, as in 5" disk, is text.
-            BadDataFound = bad => malformed = bad.Field.TrimStart(' ').StartsWith('"') ? bad.Field : malformed,
-        };
-        using StringReader reader = new(text);
-        using CsvParser parser = new(reader, configuration);
-        List<(int Line, string[] Cells)> rows = [];
-        for (int line = skippedLines + 1; parser.Read(); line += parser.RawRecord.AsSpan().Count('\n'))
-        {
-            if (parser.Count > MaxColumns || rows.Count > MaxRows)
+            if (record.Cells.Length > MaxColumns || rows.Count > MaxRows)
             {
                 throw Refusal($"has more than {MaxRows} rows or {MaxColumns} columns", "Split it");
             }
 
-            string[] cells = [.. parser.Record!.Select(cell => cell.Trim(s_blanks))];
-            if (rows.Count > 0 && IsComment(parser.RawRecord, rows[0].Cells.Length <= cells.Length)
-                && !parser.RawRecord.AsSpan().TrimEnd().Contains('\n'))
+            if (rows.Count > 0 && IsComment(record.Text, rows[0].Cells.Length <= record.Cells.Length)
+                && !record.Text.AsSpan().TrimEnd().Contains('\n'))
             {
-                malformed = null;
+                if (record.Cells.Length == rows[0].Cells.Length && WidthOf(record.Cells) > 1 && record.Text[1] != '#')
+                {
+                    doubtfulComments.Add(record.Line);
+                }
             }
-            else if (malformed is not null)
+            else if (isMalformed)
             {
                 throw Refusal(
-                    $"has a double quote in line {line} that is not closed at the end of its value",
+                    $"has a double quote in line {record.Line} that is not closed at the end of its value",
                     "Close it, and write a quote inside a value twice");
             }
-            else if (cells.Any(cell => cell.Length > 0))
+            else if (WidthOf(record.Cells) > 0)
             {
-                rows.Add((line, cells));
+                rows.Add(record);
             }
         }
 
@@ -174,12 +195,24 @@ internal sealed partial class SheetReader(string name)
 
     // "#SampleID" is a header and "#1" a sample, if the line has the cells for that.
     private static bool IsComment(string line, bool hasCells) =>
-        line.StartsWith('#') && (!hasCells || line.Length == 1 || line[1] is ' ' or '#' or '\n');
+        line.StartsWith('#') && (!hasCells || line.Length == 1 || line[1] is ' ' or '#');
+
+    // "# of reads,sample" is a header and no comment if it is not punctuated like a sentence, and stands above numbers.
+    private static bool NamesColumns(string line, string next, char delimiter) =>
+        line.StartsWith("# ", StringComparison.Ordinal) && !next.StartsWith('#')
+        && line.Split(delimiter) is { Length: > 1 } names && next.Split(delimiter) is var values
+        && names.Length == values.Length && values.Any(IsNumber)
+        && names.All(one => one is [not ' ', ..] && !IsNumber(one));
+
+    private static string LineAt(string text, int start) => start >= text.Length ? ""
+        : text[start..(text.IndexOf('\n', start) is >= 0 and var end ? end : text.Length)];
+
+    private static int WidthOf(string[] cells) => Array.FindLastIndex(cells, cell => cell.Length > 0) + 1;
 
     private static bool IsNumber(string cell) => double.TryParse(cell, CultureInfo.InvariantCulture, out _);
 
-    private static string Describe(char delimiter) =>
-        delimiter switch { '\t' => "tab", ',' => "comma", ';' => "semicolon", _ => $"'{delimiter}'" };
+    private SwarmException NoRows(string what) =>
+        Refusal(what, "Write the names of the columns in the first row, and one sample in each further row");
 
     private SwarmException Refusal(string what, string remedy) =>
         new(ErrorCode.CampaignInvalid, $"The sample sheet '{Printable.Of(name)}' {what}. {remedy}.");

@@ -30,6 +30,11 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("# run 7, lane 2\nsample,site\ns1,Zürich\n#s0\n# s3,Oslo\ns2,\"Lima, Peru\"\n")]
     [InlineData("Samples of March,\n,\nsample,site\ns1,Zürich\ns2,\"Lima, Peru\"\n")]
     [InlineData("\"\",\"sample\",\"site\"\n\"1\",\"s1\",\"Zürich\"\n\"2\",\"s2\",\"Lima, Peru\"\n")]
+    [InlineData("sample,note,site,note,NOTE,\ns1,a,Zürich,b,c,d\ns2,,\"Lima, Peru\",,,\n")]
+    [InlineData("sample,site,sample\ns1,Zürich,s1\ns2,\"Lima, Peru\",s2\n")]
+    [InlineData("sample,site,a;b;c;d\ns1,Zürich,x\ns2,\"Lima, Peru\",y\n")]
+    [InlineData("# of reads,sample,site\n7,s1,Zürich\n8,s2,\"Lima, Peru\"\n")]
+    [InlineData("\"sample\"\t\"site\"\tnote\n\"s1\"\tZürich\t\"a\nb\"\ns2\t\"Lima, Peru\"\t\"c\td\"\n")]
     public void Layouts_read_like_the_clean_file(string text) => AssertClean(Read(text));
 
     [Theory]
@@ -39,6 +44,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("[Header]\n[TSO500S_Data]\n" + Clean + "[Cloud_Data]\na\n1\n", 4)]
     [InlineData("[Data]\n" + Clean, 3)]
     [InlineData("[Data]\n" + Clean + ",\n[Contact],\na,b\n", 3)]
+    [InlineData("[Data]\n" + Clean + "[Contact (lab)]\na,b\n", 3)]
     [InlineData("[March],\n" + Clean, 3)]
     public void An_Illumina_sheet_gives_its_samples_with_their_lines(string text, int firstLine)
     {
@@ -46,6 +52,58 @@ public sealed class SampleSheetTests : IDisposable
 
         AssertClean(sheet);
         Assert.Equal(firstLine, sheet[0].Line);
+    }
+
+    [Theory]
+    [InlineData("\"best\" run", "plain")]
+    [InlineData("\"", "\"")]
+    [InlineData("\"open", "5\"")]
+    [InlineData("\"open", "\"whole\"")]
+    public void Quotes_in_standard_TSV_are_text(string first, string second) => Assert.Equal(
+        [first, second], Read($"id\tnote\tn\ns1\t{first}\t1\ns2\t{second}\t2\n").Select(row => row["note"]));
+
+    [Theory]
+    [InlineData("a,b\n x ,\" y, \"\"z\"\"\n\"\n", " x ", " y, \"z\"\n")]
+    [InlineData("a\tb\n x \t\"y\"\n", " x ", "\"y\"")]
+    [InlineData("a,b\nx, \"y, z\"\n", "x", "y, z")]
+    public void A_verbatim_cell_is_what_the_standard_defines(string text, string a, string b)
+    {
+        SampleRow row = Read(text).Single();
+
+        Assert.Equal((a, b, "x"), (row.Verbatim("a"), row.Verbatim("b"), row["a"]));
+    }
+
+    [Theory]
+    [InlineData("a,a\n1,1\n1,2\n", "a", "the column 'a' twice, with different values in line 3")]
+    [InlineData("Id,ID\n1,2\n", "id", "'Id' is column 1, 'ID' is column 2")]
+    [InlineData("# id,site\nfirst,Oslo\nnext,Lima\n", "site", "Line 2 is its header")]
+    public void A_column_that_is_asked_for_must_be_unambiguous(string text, string column, string expected)
+    {
+        SampleRow row = Read(text)[0];
+
+        Assert.Contains(expected, Assert.Throws<SwarmException>(() => row[column]).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_the_columns_that_a_map_uses_must_be_unambiguous()
+    {
+        SampleSheet sheet = Read("id,a b,a_b,n,n\n1,2,3,4,5\n");
+
+        Campaign.Map("m", "echo {id}").ForEach(sheet);
+
+        Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {a_b}").ForEach(sheet));
+        Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {n}").ForEach(sheet));
+    }
+
+    [Fact]
+    public void A_section_of_settings_is_one_row()
+    {
+        Read("[Header],,\nRunName,r7,\nDescription,a, b\nDate\n[Reads]\n151,,\n8,,\n[Data]\n" + Clean);
+
+        SampleRow header = Campaign.ReadSheet("samples.csv", "Header").Single();
+
+        Assert.Equal(("r7", "a, b", ""), (header["RunName"], header["Description"], header["Date"]));
+        Assert.Equal(["151", "8"], Campaign.ReadSheet("samples.csv", "Reads").Select(row => row["Reads"]));
     }
 
     [Fact]
@@ -60,6 +118,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("#SampleID\tb\n#q2:types\tnumeric\n1\t2\n", "line 2 of the sheet 'samples.csv' starts with '#'")]
     [InlineData("a,b\n---,- -\n-1,-\n, \u2013\n", "only blanks and dashes, and counts as a sample (also line 4);")]
     [InlineData("a,b\n#1,\n#2,\n#3,\n#4,\n#5,\n#6,\n#7,\n", "(also line 3, 4, 5, 6 and 2 more)")]
+    [InlineData("a,b\n1,2\n# 7,x\n## 8,y\n# a note\n", "line 3 of the sheet 'samples.csv' is skipped as a comment")]
     public void Rows_with_a_hash_or_of_dashes_get_one_warning(string text, string expected) =>
         Assert.Contains(expected, Assert.Single(SheetChecks.WarningsFor(Read(text))), StringComparison.Ordinal);
 
@@ -93,12 +152,13 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,b\n1,2\n\n3\n", "1 value(s) in line 4, but 2 column(s) in line 1. Add the value for 'b'")]
     [InlineData("a,b\n1,2,3\n", "3 value(s) in line 2")]
     [InlineData("a\n1,5\n", "2 value(s) in line 2")]
+    [InlineData("```csv\na,b\n1,2\n```\n", "Remove line 1 if it is a title or a code fence")]
     [InlineData("a,b\n-----\n1,2\n", "in line 2, but 2 column(s) in line 1. Remove this line of dashes")]
     [InlineData("[Header]\n[A_Data]\na\n1\n[B_Data]\nb\n2\n", "ReadSheet(file, section): Header, A_Data, B_Data")]
     [InlineData("[Data]\na\n1\n[Data]\na\n2\n", "has the section [Data] 2 times")]
     [InlineData("[Data]\na,b\n1,2\n[blank],\n3,4\n", "has [blank] among the rows of [Data]")]
     [InlineData("[Header]\n[Data]", "has an empty section in line 2")]
-    [InlineData("a,a\n1,2\n", "the column 'a' twice")]
+    [InlineData("a,b,\n1,2,3,\n", "4 value(s) in line 2")]
     [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
     [InlineData("PK\u0003\u0004rest", "is a workbook or an archive, not text. Save it as CSV")]
     public void A_malformed_sheet_is_refused(string text, string expected) =>
