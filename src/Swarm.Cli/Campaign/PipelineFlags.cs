@@ -111,17 +111,19 @@ internal sealed class PipelineFlags
                 $"{flag.Name} has no value",
                 $"write {flag.Name} {s_all.First(one => one.Name == flag.Name).Value}")),
         ];
-        Dictionary<string, (string Name, string[] Texts)> values = [];
-        foreach ((string name, string[] texts) in ReadAll("--params", path => ParameterFile.Read(path, environment)))
+        Dictionary<string, ParameterFile.Value> values = [];
+        foreach (ParameterFile.Value value in ReadAll("--params", path => ParameterFile.Read(path, environment)))
         {
-            values[ParameterDraft.KeyOf(name)] = (name, texts);
+            values[ParameterDraft.KeyOf(value.Name)] = value;
         }
 
         return new PipelineOptions
         {
             Given = [.. _flags.Select(flag => flag.Name).Distinct()],
             AreBeforeFile = AreBeforeFile,
-            Values = values.Values.ToDictionary(),
+            Values = values.Values.ToDictionary(one => one.Name, one => one.Texts),
+            Unusable = values.Where(one => one.Value.Problem is not null)
+                .ToDictionary(one => one.Key, one => one.Value.Problem!),
             Profile = ReadAll("--profile", path => ProfileFile.Read(path, environment)),
             Until = ValuesOf("--until"),
             Rerun = ValuesOf("--rerun"),

@@ -14,14 +14,20 @@ internal static class PipelineFile
     /// <param name="expected">What it should hold, as a remedy.</param>
     /// <param name="environment">The values of <c>${NAME}</c>.</param>
     /// <param name="read">Reads its mapping.</param>
+    /// <param name="defersErrors">See <see cref="YamlReader.DefersErrors"/>.</param>
     /// <exception cref="CampaignInvalidException">It is wrong; each problem names its line.</exception>
     internal static T Read<T>(
-        string path, string expected, Func<string, string?> environment, Func<YamlSection, T> read)
+        string path, string expected, Func<string, string?> environment, Func<YamlSection, T> read,
+        bool defersErrors = false)
         where T : class
     {
         Diagnostics diagnostics = new();
         SourceFile file = new(Path.GetFullPath(path), "", diagnostics) { Limit = MaxBytes };
-        YamlReader reader = new(file, new Variables(environment, diagnostics), default) { Expected = expected };
+        YamlReader reader = new(file, new Variables(environment, diagnostics), default)
+        {
+            Expected = expected,
+            DefersErrors = defersErrors,
+        };
         T? value = reader.Read() is { } root ? read(root) : null;
         return value is null || diagnostics.HasErrors ? throw diagnostics.ToException() : value;
     }

@@ -27,6 +27,21 @@ internal sealed partial class Variables(Func<string, string?> environment, Diagn
     internal string Expand(string masked, Position at, bool isUsed = true) =>
         !masked.Contains(Close) ? masked : Replace(masked, at, isUsed);
 
+    /// <summary>Replaces the references to variables that are set, and leaves the others masked.</summary>
+    internal string ExpandKnown(string masked) => !masked.Contains(Close) ? masked : Masked().Replace(
+        masked, match => (match.Value[0] == Open ? environment(match.Groups[1].Value) : null) ?? match.Value);
+
+    /// <summary>The first variable that <see cref="ExpandKnown"/> left masked; null if all were set.</summary>
+    internal static string? FirstUnsetIn(string masked) => !masked.Contains(Open) ? null
+        : Masked().Matches(masked).FirstOrDefault(match => match.Value[0] == Open)?.Groups[1].Value;
+
+    /// <summary>Writes the masked references of a text as <c>${NAME}</c>.</summary>
+    internal static string Unmask(string masked) =>
+        !masked.Contains(Close) ? masked : Masked().Replace(masked, match => $"${{{match.Groups[1].Value}}}");
+
+    /// <summary>What to do about a variable that is not set.</summary>
+    internal static string RemedyFor(string name) => $"export it, or write \\${{{name}}} to keep the text";
+
     [GeneratedRegex(@"\\?\$\{([A-Za-z_][A-Za-z0-9_]{0,255})\}")]
     private static partial Regex Reference();
 
@@ -39,8 +54,7 @@ internal sealed partial class Variables(Func<string, string?> environment, Diagn
         string? value = match.Value[0] == Open ? environment(name) : null;
         if (value is null && isUsed && match.Value[0] == Open && _undefined.Add(name))
         {
-            diagnostics.Error(
-                at, $"the variable {name} is not set", $"export it, or write \\${{{name}}} to keep the text");
+            diagnostics.Error(at, $"the variable {name} is not set", RemedyFor(name));
         }
 
         return value ?? $"${{{name}}}";

@@ -30,6 +30,12 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
     /// <summary>The remedy for a file that is no mapping; null if it should be a Pegasus file.</summary>
     internal string? Expected { get; init; }
 
+    /// <summary>
+    /// Whether the caller judges each key when it is used. Mappings then keep repeated keys and have any size, and a
+    /// variable that is not set stays masked.
+    /// </summary>
+    internal bool DefersErrors { get; init; }
+
     /// <summary>The file's top-level mapping; null after an error.</summary>
     internal YamlSection? Read() => file.ReadText() is { } text ? Read(text) : null;
 
@@ -139,7 +145,8 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
 
     private YamlValue ReadScalar(Scalar scalar, int line)
     {
-        string text = variables.Expand(scalar.Value, file.At(line), _isUsed);
+        string text = DefersErrors
+            ? variables.ExpandKnown(scalar.Value) : variables.Expand(scalar.Value, file.At(line), _isUsed);
         Count(0, text.Length);
 
         // Keys and many values repeat in every job.
@@ -207,7 +214,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
                 continue;
             }
 
-            if (YamlSection.IndexOf(entries, key) is >= 0 and int earlier)
+            if (!DefersErrors && YamlSection.IndexOf(entries, key) is >= 0 and int earlier)
             {
                 file.Diagnostics.Error(
                     file.At(LineOf(start)),
@@ -243,18 +250,17 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
                     "write the alias of a mapping, as in '<<: *name'");
             }
 
-            foreach (YamlEntry entry in source.Entries ?? [])
+            YamlEntry[] added = [.. (source.Entries ?? []).Where(entry => !keys.Contains(entry.Key))];
+            foreach (YamlEntry entry in added)
             {
-                if (keys.Add(entry.Key))
-                {
-                    Add(entries, entry);
-                }
+                keys.Add(entry.Key);
+                Add(entries, entry);
             }
         }
     }
 
-    private static void Add(List<YamlEntry> entries, YamlEntry entry) => entries.Add(
-        entries.Count < MaxKeys ? entry : throw new InvalidDataException($"has a mapping of more than {MaxKeys} keys"));
+    private void Add(List<YamlEntry> entries, YamlEntry entry) => entries.Add(DefersErrors || entries.Count < MaxKeys
+        ? entry : throw new InvalidDataException($"has a mapping of more than {MaxKeys} keys"));
 
     /// <summary>For some bad tags and escapes, the library throws what its helpers threw.</summary>
     private sealed class CheckedParser(Parser parser) : IParser

@@ -7,12 +7,14 @@ namespace Swarm.Sdk.Authoring;
 internal sealed class ParameterSet
 {
     private const int MaxNameLength = 64;
+    private const int MaxNamedKeys = 5;
 
     private readonly string _campaign;
     private readonly LaunchRequest _launch;
     private readonly ParameterArguments _arguments;
     private readonly OrderedDictionary<string, (ParameterDraft Draft, object? Value)> _declared = [];
     private readonly List<CampaignProblem> _problems = [];
+    private readonly List<string> _absent = [];
 
     internal ParameterSet(string campaign, LaunchRequest launch)
     {
@@ -37,6 +39,25 @@ internal sealed class ParameterSet
     internal IEnumerable<string> Files => _declared.Values.SelectMany(one => one.Value as object?[] ?? [one.Value])
         .OfType<UserFile>().Select(file => file.Path).Where(File.Exists);
 
+    /// <summary>One warning about the keys in the file of parameters that the campaign does not use.</summary>
+    internal IEnumerable<string> Warnings
+    {
+        get
+        {
+            // A key that resembles a parameter is the likeliest mistake.
+            string[] known = [.. _declared.Values.Select(one => one.Draft.Name)];
+            string[] keys =
+                [.. UnusedKeys.OrderByDescending(key => known.Any(name => KeySpelling.Resembles(key, name)))];
+            string named = string.Join(", ", keys.Take(MaxNamedKeys).Select(key => $"'{Printable.Of(key, 60)}'"))
+                + (keys.Length > MaxNamedKeys ? $" and {keys.Length - MaxNamedKeys} more" : "");
+            return keys.Length == 0 ? []
+                : [$"--params has keys that are no parameters, and are ignored: {named}; --help lists the parameters"];
+        }
+    }
+
+    private IEnumerable<string> UnusedKeys => _launch.Pipeline.Values.Keys
+        .Where(key => !ParameterDraft.IsExtension(key) && !_declared.ContainsKey(ParameterDraft.KeyOf(key)));
+
     /// <summary>Declares a parameter, and returns its value or a stand-in.</summary>
     /// <exception cref="CampaignInvalidException">The declaration is wrong.</exception>
     internal object? Add(ParameterDraft parameter)
@@ -51,8 +72,15 @@ internal sealed class ParameterSet
             if (_launch.Pipeline.Values.FirstOrDefault(one => ParameterDraft.KeyOf(one.Key) == key).Value
                 is not { } inFile)
             {
+                _absent.Add(parameter.Name);
                 CheckAbsent(parameter, isRefused: _problems.Count > before);
                 return Declare(parameter, parameter.Default, before);
+            }
+
+            if (_launch.Pipeline.Unusable.TryGetValue(key, out CampaignProblem? problem))
+            {
+                _problems.Add(problem);
+                return Declare(parameter, null, before);
             }
 
             texts.AddRange(inFile);
@@ -204,14 +232,29 @@ internal sealed class ParameterSet
         string[] known = [.. _declared.Values.Select(one => one.Draft.Name)];
         string[] unused = [.. _arguments.Unused];
         string[] names = [.. unused.Select(ParameterArguments.NameIn).OfType<string>()];
-        IEnumerable<string> inFile = _launch.Pipeline.Values.Keys.Where(key => !ParameterDraft.IsExtension(key));
-        foreach (string name in names.Concat(inFile).Distinct()
-            .Where(name => !_declared.ContainsKey(ParameterDraft.KeyOf(name))))
+        foreach (string name in names.Distinct().Where(name => !_declared.ContainsKey(ParameterDraft.KeyOf(name))))
         {
             string? meant = EditDistance.Nearest(name, known);
             string remedy =
                 meant is null ? $"the parameters are {string.Join(", ", known)}" : $"did you mean '{meant}'?";
             yield return (new(null, $"there is no parameter '{Printable.Of(name, 60)}'", remedy), meant is not null);
+        }
+
+        // A key of the file is a mistake only if a parameter that it may stand for has got no value.
+        foreach (string key in UnusedKeys.Except(names))
+        {
+            if (_absent.Where(name => KeySpelling.IsMisspelling(key, name)).MinBy(name => EditDistance.Of(key, name))
+                is { } meant)
+            {
+                string remedy =
+                    $"did you mean '{meant}'? If the key is for another program, give '{meant}' a value too";
+                yield return (new(null, $"there is no parameter '{Printable.Of(key, 60)}'", remedy), true);
+            }
+        }
+
+        foreach (string name in _absent.Where(name => UnusedKeys.Any(key => KeySpelling.IsInSection(key, name))))
+        {
+            yield return (new(null, $"the parameter '{name}' is a section in --params", "give it a value"), true);
         }
 
         if (names.Length == 0 && unused is [{ } word, ..])

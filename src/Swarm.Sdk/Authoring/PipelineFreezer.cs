@@ -7,7 +7,11 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
 
     /// <summary>The warnings about the command line, the sheets and the commands.</summary>
     internal List<string> Warnings { get; } =
-        [.. campaign.Warnings.Distinct(), .. PrintedActivities.WarningsFor(campaign)];
+    [
+        .. campaign.Warnings.Distinct(),
+        .. campaign.Parameters?.Warnings ?? [],
+        .. PrintedActivities.WarningsFor(campaign),
+    ];
 
     /// <summary>Whether a step is forced, so that the others are to be reused.</summary>
     internal bool ImpliesResume { get; private set; }

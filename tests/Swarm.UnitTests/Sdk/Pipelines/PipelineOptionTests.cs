@@ -77,12 +77,39 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("genome:\n  biuld: v7", "no parameter 'genome.biuld'; did you mean 'genome.build'?")]
     [InlineData("genome.build: a\ngenome:\n  build: b", "p.yaml:3: 'genome.build' is given twice")]
     [InlineData("genome:\n  build: [{a: b}]", "p.yaml:2: 'genome.build' has a value that is a mapping")]
+    [InlineData("genome:\n  build: a\n  build: a", "p.yaml:3: 'genome.build' is given twice")]
+    [InlineData("genome: {build: a}\ngenome: {other: b}", "p.yaml:2: 'genome' is given twice")]
+    [InlineData("genome:\n  build: ${UNSET}", "p.yaml:2: the variable UNSET is not set")]
+    [InlineData("genome:\n  build: {name: a}", "'genome.build' is a section")]
+    [InlineData("Genome_Build: a", "did you mean 'genome.build'?")]
     public async Task A_wrong_key_in_a_section_is_refused(string text, string expected)
     {
         Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", text));
         campaign.Parameter("genome.build", "", "none");
 
         Assert.Contains(expected, await RefusalOf(campaign));
+    }
+
+    [Fact]
+    public async Task Keys_that_are_no_parameters_get_one_warning_whatever_they_hold()
+    {
+        string text = "k: 1\ntools: [{a: b}]\ntmp: ${UNSET}\ntwice: 1\ntwice: 2\nread1: \\${a}\nread2: b\nrate: [[1]]\n"
+            + string.Concat(Enumerable.Range(0, 2000).Select(i => $"other{i}: {i}\n")) + "bwa: {threads: 8}";
+        Campaign campaign = _folder.Start(new()
+        {
+            Arguments = ["--rate", "2"],
+            Pipeline = new PipelineFlags(["campaign", "run", "x.cs", "--params", _folder.Write("p.yaml", text)])
+                .Read(_ => null),
+        });
+        campaign.Noop("n");
+
+        Assert.Equal("${a}", campaign.Parameter<string>("read1", ""));
+        Assert.Equal(
+            (5, 2, 4),
+            (campaign.Parameter("n", "", 5), campaign.Parameter("rate", "", 0), campaign.Parameter("threads", "", 4)));
+        Assert.Contains(
+            "ignored: 'read2', 'bwa.threads', 'k', 'tools', 'tmp' and 2001 more;",
+            Assert.Single((await campaign.FreezeAsync(default)).Warnings));
     }
 
     [Fact]
