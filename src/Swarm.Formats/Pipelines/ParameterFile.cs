@@ -44,6 +44,11 @@ internal sealed class ParameterFile(SourceFile file)
                     "the names of the parameters have more than 1 MiB",
                     "put tables into a sample sheet");
             }
+            else if (key is ['/', '/', .., '"'])
+            {
+                // YAML joins such a comment with the next key, whose value would be ignored.
+                file.Diagnostics.Error(file.At(line), "the line has a '//' comment", "remove it, or use '#'");
+            }
             else if (value.Entries is { } section)
             {
                 Add($"{name}.", section, repeated);

@@ -98,10 +98,16 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
         string[] lines = text.Split('\n');
         int tab = isTab ? Array.FindIndex(lines, one => one.TrimStart(' ').StartsWith('\t')) : -1;
         int space = Array.FindIndex(lines, 0, Math.Min(line, lines.Length), one => one.Contains('\u00A0'));
+        int foreign = Array.FindIndex(
+            lines,
+            0,
+            Math.Min(line, lines.Length),
+            one => one.TrimStart() is ['`', '`', '`', ..] or ['/', '/', ' ', ..]);
         string why = malformed is YamlException ? ": " + Printable.Of(malformed.Message.TrimEnd('.'), 300) : "";
         (int at, string what, string remedy) =
             tab >= 0 ? (tab + 1, "the line is indented with a tab", "YAML allows only spaces")
             : space >= 0 ? (space + 1, "the line has a non-breaking space (U+00A0)", "retype its spaces")
+            : foreign >= 0 ? (foreign + 1, "the line is a code fence or a '//' comment", "remove it, or use '#'")
             : (line, "this is not valid YAML" + why, "correct it");
         file.Diagnostics.Error(file.At(at), what, remedy);
     }

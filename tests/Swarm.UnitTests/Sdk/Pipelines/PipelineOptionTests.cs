@@ -81,6 +81,8 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("genome: {build: a}\ngenome: {other: b}", "p.yaml:2: 'genome' is given twice")]
     [InlineData("genome:\n  build: ${UNSET}", "p.yaml:2: the variable UNSET is not set")]
     [InlineData("genome:\n  build: {name: a}", "'genome.build' is a section")]
+    [InlineData("```yaml\ngenome.build: a\n```", "p.yaml:1: the line is a code fence")]
+    [InlineData("{\n  // old\n  \"genome.build\": \"a\"\n}", "p.yaml:2: the line has a '//' comment")]
     [InlineData("Genome_Build: a", "did you mean 'genome.build'?")]
     public async Task A_wrong_key_in_a_section_is_refused(string text, string expected)
     {
