@@ -9,6 +9,9 @@ internal static class TriggerInputs
     /// <summary>The key of the trigger's name in the metadata of its campaigns.</summary>
     internal const string NameKey = "trigger";
 
+    /// <summary>The key of the path of the firing's file in that metadata, if it has only one.</summary>
+    internal const string FileKey = "trigger-file";
+
     /// <summary>The firing's only file.</summary>
     internal static DataRef One { get; } = new DataRef.Uri("local", "/.swarm/trigger/input");
 

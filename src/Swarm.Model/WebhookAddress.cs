@@ -6,6 +6,15 @@ public static class WebhookAddress
     /// <summary>The plugin that calls webhooks.</summary>
     public const string Plugin = "webhook";
 
+    /// <summary>The variable that gives a webhook the message of the failure that it reports.</summary>
+    internal const string ErrorVariable = "SWARM_WEBHOOK_ERROR";
+
+    /// <summary>The variable that gives a webhook the trigger of its campaign.</summary>
+    internal const string TriggerVariable = "SWARM_WEBHOOK_TRIGGER";
+
+    /// <summary>The variable that gives a webhook the files that fired that trigger.</summary>
+    internal const string FileVariable = "SWARM_WEBHOOK_FILE";
+
     /// <summary>Why an address cannot be used, with the remedy and without the address; null if it can.</summary>
     /// <param name="address">An HTTP or HTTPS URL, or the name of an endpoint in the agents' settings.</param>
     public static string? ProblemOf(string address) =>

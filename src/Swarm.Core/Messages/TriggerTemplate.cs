@@ -94,7 +94,7 @@ public static class TriggerTemplate
             };
         if (firing.Files is [var only])
         {
-            metadata["trigger-file"] = only.Path;
+            metadata[TriggerInputs.FileKey] = only.Path;
         }
         else if (firing.Files.Count == 0)
         {

@@ -96,6 +96,10 @@ internal sealed class WebhookPlugin(WebhookOptions options, HttpTransport transp
         string what = hook.GetValueOrDefault(ActivityHook.EventVariable, "reached");
         string name = hook.GetValueOrDefault(ActivityHook.CampaignVariable, "");
         string activity = hook.GetValueOrDefault(ActivityHook.ActivityVariable, context.Spec.Name);
+        string error = context.Spec.Environment.GetValueOrDefault(WebhookAddress.ErrorVariable, "");
+        string file = context.Spec.Environment.GetValueOrDefault(WebhookAddress.FileVariable, "");
+        string text = $"Campaign {$"{name} {context.Id.Campaign}".Trim()}{(file.Length > 0 ? $" for {file}" : "")}: "
+            + $"{what} {activity}".Trim() + (error.Length > 0 ? $": {error}" : "");
         JsonObject body = new()
         {
             ["id"] = id,
@@ -103,10 +107,12 @@ internal sealed class WebhookPlugin(WebhookOptions options, HttpTransport transp
             ["campaign"] = context.Id.Campaign.Text,
             ["campaignName"] = name,
             ["activity"] = activity,
+            ["error"] = error,
+            ["trigger"] = context.Spec.Environment.GetValueOrDefault(WebhookAddress.TriggerVariable, ""),
+            ["file"] = file,
 
             // Chat services show this field, and read the three entities.
-            ["text"] = $"Campaign {$"{name} {context.Id.Campaign}".Trim()}: {$"{what} {activity}".Trim()}"
-                .Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;"),
+            ["text"] = text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;"),
         };
         request.Headers.Add("Idempotency-Key", id);
         request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");

@@ -72,6 +72,18 @@ public sealed class WebhookTests
         Assert.Equal("Bearer secret-token", _requests.First(one => one.Path == "listed/secret-path").Token);
         Assert.Contains("answered 403", messages["named"]);
         Assert.DoesNotContain(events, one => one.Message.Contains("secret"));
+
+        Campaign fired = new("fired");
+        fired.Metadata("trigger", "reads").Metadata("trigger-file", "run/<s1>.fq");
+        fired.Bash("trim", "echo no adapter >&2; exit 3");
+        fired.Webhook("tell", $"{url}/tell").AsHook(HookEvent.Failure);
+        using CampaignRun failed = await fired.DispatchAsync(client, limit.Token);
+        await failed.Events(0, limit.Token).ToListAsync();
+
+        var told = _requests.First(one => one.Path == "listed/tell").Body;
+        Assert.Equal(("reads", "run/<s1>.fq"), ((string)told["trigger"]!, (string)told["file"]!));
+        Assert.Contains("no adapter", (string)told["error"]!);
+        Assert.Matches(@"for run/&lt;s1&gt;\.fq: failure trim: .*no adapter", (string)told["text"]!);
     }
 
     private static void WriteSecret(string path, string text)

@@ -226,6 +226,7 @@ internal sealed partial class CampaignRecord
         }
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
+        spec = WebhookFacts.AddTo(this, spec);
         spec = MissingInputs.Without(this, index, spec);
         spec = Reuse.RerunReason(index) == ReuseFinder.StillForced ? spec with { IsForced = true } : spec;
         RunOrder order = new(new ActivityId(Graph.Id, index), attempt, Graph, inputs)

@@ -51,7 +51,5 @@ public sealed record TriggerRecord(TriggerDefinition Definition, CampaignOwner O
     /// <summary>Whether it started a campaign. The rest of the id tells 'run' from 'run-2'.</summary>
     internal bool HasStarted(CampaignId id, string owner, long acceptedMicros) =>
         owner == Owner.Name && acceptedMicros >= Origin.Micros
-        && id.Text.StartsWith(Terms.Name, StringComparison.Ordinal)
-        && id.Text[Terms.Name.Length..].Split('-') is ["", var number, { Length: 8 }]
-        && long.TryParse(number, out long firing) && firing <= Fired;
+        && TriggerFirings.NumberOf(Terms.Name, id) <= Fired;
 }
