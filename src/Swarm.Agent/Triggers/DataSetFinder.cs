@@ -54,6 +54,10 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
     /// <summary>Whether a path is a folder in which there can be sets. Links are not followed.</summary>
     internal bool MayHoldSets(string path) => MayMatchBelow(path) && Stat(path) is { IsFolder: true };
 
+    /// <summary>Whether there could be sets below a path if it were a folder.</summary>
+    internal bool MayMatchBelow(string path) =>
+        _glob.Test(path).MayMatchBelow && !(_takesFolders && _glob.Covers(path));
+
     /// <summary>The sets below a path, and null for every other entry, so that the caller can pause anywhere.</summary>
     /// <exception cref="IOException">The watched folder cannot be listed.</exception>
     internal IEnumerable<DataSet?> List(string start = "")
@@ -125,9 +129,6 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
         new(path, [Describe(path, stat)]) { Fault = why };
 
     private bool IsMatch(string path) => _glob.Test(path).IsMatch;
-
-    private bool MayMatchBelow(string path) =>
-        _glob.Test(path).MayMatchBelow && !(_takesFolders && _glob.Covers(path));
 
     private FileStat? Stat(string path) => FileCalls.Stat(RefPath.Join(folder, path), follow: false);
 

@@ -20,7 +20,7 @@ internal static class ListCommand
         context.Output.Write(TriggerReports.Of(triggers));
         context.Terminal.Warn(triggers.SelectMany(
             one => (one.Backlog?.Examples ?? []).Select(example => $"trigger '{one.Settings.Name}': {example}")));
-        context.Terminal.Warn(((await client.Health.OfAgentAsync(cancellationToken))?.Problems ?? [])
+        context.Terminal.Warn(((await client.Health.OfAgentAsync(cancellationToken))?.Findings ?? [])
             .Where(one => one is { Check: "trigger", IsOfBacklog: false }).Select(one => $"{one}"));
         return ExitCode.Done;
     }

@@ -59,7 +59,9 @@ internal sealed class TriggerRequestHandler(
 
         Status added = await FindAsync(name, cancellationToken) ?? throw new SwarmException(
             ErrorCode.CampaignConflict, $"trigger '{name}' was {verb}, but another request has removed it since");
-        return new V1.AddTriggerReply { Trigger = Describe(added), Warnings = { warnings } };
+        IEnumerable<string> circles = (await TriggerCircles.FindAsync(reader, cancellationToken))
+            .Where(circle => circle.Trigger.Terms.Name == name).Select(circle => $"{circle.What}; {circle.Remedy}");
+        return new V1.AddTriggerReply { Trigger = Describe(added), Warnings = { warnings, circles } };
     }
 
     internal async Task<V1.ListTriggersReply> ListAsync(CampaignOwner caller, CancellationToken cancellationToken)

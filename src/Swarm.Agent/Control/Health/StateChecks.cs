@@ -1,3 +1,4 @@
+using Swarm.Agent.Triggers;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Triggers;
 using Swarm.Protocol;
@@ -75,6 +76,10 @@ internal static class StateChecks
                 .AsNote(trigger.IsPaused)
             : null;
     }
+
+    /// <summary>A circle of triggers, which is only a note while it is not known to turn.</summary>
+    internal static V1.HealthFinding Of(TriggerCircles.Circle circle) =>
+        Problem(Trigger, circle.Trigger.Terms.Name, circle.What, circle.Remedy).AsNote(!circle.IsCertain);
 
     /// <summary>One finding for each owner and cause of stalled work.</summary>
     internal static IEnumerable<V1.HealthFinding> OfStalls(IEnumerable<(string Owner, Stall Stall)> stalls) =>

@@ -4,6 +4,7 @@ using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Triggers;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -111,6 +112,7 @@ internal sealed class SwarmHealth(
             .. CertificateChecks.OfFormerHosts(identity.Credentials.Trust.Bundle, log.Replicas, seen.Agents),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
+            .. (await TriggerCircles.FindAsync(reader, cancellationToken)).Select(StateChecks.Of),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
             .. seen.Headers is null ? [] : _failedSets.Run(seen.Triggers.Select(one => one.Trigger), seen.Headers),
 
