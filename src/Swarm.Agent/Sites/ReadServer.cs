@@ -185,7 +185,7 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
 
     private async Task<byte[]> ListAsync(V1.SiteRead.Types.Path path, CancellationToken token)
     {
-        CampaignOwner user = CampaignOwner.Remote(AgentId.Parse(path.User).Text, link.Site);
+        CampaignOwner user = CampaignOwner.Remote(AgentId.Parse(path.User).Text, link.Site, path.IsSandboxed);
         DataRef.At at = DataRef.Parse(path.Reference) is DataRef.At { Place.Site: null, Digest: null } named
             && named.Place != Placement.Anywhere ? named : throw new FormatException("write site:SITE/AGENT://path");
         string? refusal = await context.Log.QueryAsync(

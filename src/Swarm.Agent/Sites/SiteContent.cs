@@ -71,7 +71,7 @@ internal sealed class SiteContent(
             new V1.SiteImportRequest
             {
                 Site = at.Place.Site,
-                Path = new() { User = reader.Name, Reference = there.ToString() },
+                Path = new() { User = reader.Name, Reference = there.ToString(), IsSandboxed = reader.IsConfined },
                 CampaignId = campaign,
             },
             cancellationToken);

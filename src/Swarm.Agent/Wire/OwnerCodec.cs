@@ -34,8 +34,8 @@ internal static class OwnerCodec
     /// <summary>Decodes the owner of a campaign, who may be a user of another site.</summary>
     /// <exception cref="FormatException">The message is invalid.</exception>
     internal static CampaignOwner ReadSubmitter(V1.CampaignOwner? wire) =>
-        wire is { Groups.Count: 0, Proof: { } proof } && SiteNames.IsOwner(wire.Name)
-            ? new CampaignOwner(wire.Name, []) { Proof = Read(proof) } : Read(wire);
+        wire is { Groups: [] or [CampaignOwner.Sandboxed], Proof: { } proof } && SiteNames.IsOwner(wire.Name)
+            ? new CampaignOwner(wire.Name, [.. wire.Groups]) { Proof = Read(proof) } : Read(wire);
 
     internal static V1.PoolEntry.Types.Asker? Write(Requester asker) => asker == Requester.Local ? null
         : new V1.PoolEntry.Types.Asker { Who = Write(asker.User), AtMicros = asker.AtMicros };

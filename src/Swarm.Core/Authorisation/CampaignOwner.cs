@@ -11,6 +11,9 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     /// <summary>The group that may cancel, retry and read other users' campaigns.</summary>
     public const string Operators = "operator";
 
+    /// <summary>The group of colleagues, who get no access to an agent's account.</summary>
+    public const string Sandboxed = "sandboxed";
+
     /// <summary>The owner of an unsigned request.</summary>
     public static CampaignOwner Anonymous { get; } = new("", []);
 
@@ -31,11 +34,18 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     /// <summary>Whether the request was signed by a user.</summary>
     public bool IsNamed => Name.Length > 0;
 
+    /// <summary>
+    /// Whether the user reaches only their own data and what an operator has opened. Other users' programs can read
+    /// all that their agent can, so such a limit would protect nothing.
+    /// </summary>
+    public bool IsConfined => IsInGroup(Sandboxed) && !IsInGroup(Operators);
+
     /// <summary>The site of a remote owner, whose name is <c>user@site</c>; null for a user of this swarm.</summary>
     public string? Site => Name.IndexOf(SiteNames.OwnerSeparator) is >= 0 and var at ? Name[(at + 1)..] : null;
 
-    /// <summary>A user of a site as other sites know them. Groups do not cross sites.</summary>
-    public static CampaignOwner Remote(string user, string site) => new(SiteNames.Owner(user, site), []);
+    /// <summary>A user of a site as other sites know them. Only the group that takes rights away crosses sites.</summary>
+    public static CampaignOwner Remote(string user, string site, bool isConfined = false) =>
+        new(SiteNames.Owner(user, site), isConfined ? [Sandboxed] : []);
 
     public bool IsInGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
 

@@ -26,6 +26,7 @@ public abstract partial record LogEntry
         && (this is not (CampaignPinned or RetentionChanged or RetentionDue) || protocol >= ProtocolVersion.Retention)
         && (this is not WorkersOffered || protocol >= ProtocolVersion.Workers)
         && (protocol >= ProtocolVersion.WorkerGroups || !NamesWorkerGroup)
+        && (protocol >= ProtocolVersion.SandboxedGuests || !HasSandboxedGuest)
         && (!NeedsDataSetTriggers || protocol >= ProtocolVersion.DataSetTriggers)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
@@ -42,6 +43,8 @@ public abstract partial record LogEntry
 
     private bool NamesWorkerGroup => this is CampaignSubmitted submitted
         && submitted.Graph.Activities.SelectMany(one => one.WithBodies()).Any(one => one.Placement.Group is not null);
+
+    private bool HasSandboxedGuest => this is CampaignSubmitted { Owner: { Site: not null, Groups.Count: > 0 } };
 
     private bool NeedsDataSetTriggers => this is TriggerUpdated
         or TriggerAdded { Trigger.Terms.Sets: not null } or CampaignSubmitted { Firing.HasVersions: true };

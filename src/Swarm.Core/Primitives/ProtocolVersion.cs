@@ -140,6 +140,9 @@ public static class ProtocolVersion
     /// <summary>A step avoids a node where it keeps failing, and a missing program is sought on others.</summary>
     public const int BadNodes = 23;
 
+    /// <summary>The owner of a campaign that another site delegates can be sandboxed.</summary>
+    public const int SandboxedGuests = 24;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 23;
+    public const int Latest = 24;
 }

@@ -13,7 +13,7 @@ internal static class OwnerList
     internal static bool Includes(IReadOnlyList<string> owners, DataOwner owner) =>
         owner.Name.Length > 0
         && owners.Any(one => one == Everyone(owner)
-            || (one is ['@', ..] ? owner.Groups.Contains(one[1..]) : one == owner.Name));
+            || (one is ['@', ..] ? Everyone(owner) == "*" && owner.Groups.Contains(one[1..]) : one == owner.Name));
 
     private static string Everyone(DataOwner owner) =>
         owner.Name.IndexOf('@', StringComparison.Ordinal) is >= 0 and var at ? $"*{owner.Name[at..]}" : "*";

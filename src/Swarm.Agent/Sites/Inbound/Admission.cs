@@ -7,6 +7,7 @@ using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Protocol;
 using static Swarm.Core.Queries.InboundDecisions;
 using V1 = Swarm.Protocol.V1;
@@ -37,12 +38,13 @@ internal sealed class Admission(
     /// <exception cref="SwarmException">It is refused, or an input is unavailable.</exception>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        CampaignDocument document = Decode(await reader.ReadAllAsync(
-            new V1.SiteRead { Delegation = id.Text, Campaign = true }, DelegationBuilder.MaxBytes, cancellationToken));
-        LogEntry.CampaignSubmitted submitted = new(document.Graph, document.Digest) { Owner = document.Owner };
-        await DecideAsync(submitted, cancellationToken);
+        byte[] signed = await reader.ReadAllAsync(
+            new V1.SiteRead { Delegation = id.Text, Campaign = true }, DelegationBuilder.MaxBytes, cancellationToken);
         (long now, int protocol) = await context.Log.QueryAsync(
             reader.Link, (core, _, micros) => (micros, core.Queries.Protocol), cancellationToken);
+        CampaignDocument document = Decode(signed, protocol);
+        LogEntry.CampaignSubmitted submitted = new(document.Graph, document.Digest) { Owner = document.Owner };
+        await DecideAsync(submitted, cancellationToken);
         if (LaterFeatures.Find([document.Graph.Activities[^1]], protocol) is { } used)
         {
             throw Refusal($"protocol {used.Protocol} is needed for {used.Description}");
@@ -99,7 +101,7 @@ internal sealed class Admission(
         }
     }
 
-    private CampaignDocument Decode(byte[] bytes)
+    private CampaignDocument Decode(byte[] bytes, int protocol)
     {
         try
         {
@@ -107,7 +109,11 @@ internal sealed class Admission(
             UnknownFields.RequireNone(wire.Campaign.Memory, $"agent {context.Self.Agent}");
             CampaignGraph graph = CampaignCodec.Decode(wire.Campaign.Memory);
             MetadataLimits.Require(graph);
-            CampaignOwner owner = OwnerCodec.ReadSubmitter(wire.Owner);
+            CampaignOwner owner = OwnerCodec.ReadSubmitter(wire.Owner) with
+            {
+                Groups = wire.IsSandboxed && protocol >= ProtocolVersion.SandboxedGuests
+                    ? [CampaignOwner.Sandboxed] : [],
+            };
             return graph.Id == id && owner.Site == reader.Link.Site
                 ? new CampaignDocument(wire.Campaign.Memory, Digest.Of(wire.Campaign.Span), graph) { Owner = owner }
                 : throw new FormatException("it has another id, or its owner is not a user of that site");

@@ -80,6 +80,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
         {
             Campaign = UnsafeByteOperations.UnsafeWrap(campaign),
             Owner = OwnerCodec.Write(owner),
+            IsSandboxed = _order.Owner.IsConfined,
         }.ToByteArray();
         return bytes.Length <= MaxBytes
             ? new OfferedDelegation(bytes, _content, outside)
