@@ -55,6 +55,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The records of which activity published which path, with a folder for each campaign.</summary>
     internal string Published => Path.Combine(Own, "published");
 
+    /// <summary>The journals of who published each file outside the campaigns' folders.</summary>
+    internal string Owners => field ??= Path.Combine(Own, "owners");
+
     /// <summary>The versions of the files that are read in place, with a folder for each campaign.</summary>
     internal string InputVersions => Path.Combine(Own, "inputs");
 

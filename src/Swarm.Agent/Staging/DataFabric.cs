@@ -9,6 +9,7 @@ using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -85,6 +86,9 @@ internal sealed class DataFabric : IAsyncDisposable
         _logger = logger;
         _guard = new RealPathGuard(store.Folders.Root, facts.Capabilities.Allow);
         _local = new LocalFiles(options, store.Folders.Root, _guard);
+        Owners = new FileOwners(store.Folders);
+        EarlierOwners = new EarlierOwners(reader, store, Owners);
+        Access = new FileAccessRules(facts.Agent, options, store.Folders.Root, reader, _guard, Owners, EarlierOwners);
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
@@ -120,6 +124,18 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Decides which paths of this host an owner may use.</summary>
     internal RealPathGuard Guard => _guard;
 
+    /// <summary>Who published each file below the root.</summary>
+    internal FileOwners Owners { get; }
+
+    /// <summary>Adds the owners of the files from before 0.5.0.</summary>
+    internal EarlierOwners EarlierOwners { get; }
+
+    /// <summary>Decides which files at those paths a colleague may read and replace.</summary>
+    internal FileAccessRules Access { get; }
+
+    /// <summary>The content that colleagues may name by its digest.</summary>
+    internal ContentGrants Grants { get; } = new();
+
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
 
@@ -140,8 +156,8 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
     internal InputPlanner PlannerFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
-        order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, _sources, Sites,
-        _mailbox, transfers, pins, _outside, _manifests);
+        order, _self, _local, Access, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, _sources,
+        Sites, _mailbox, transfers, pins, _outside, _manifests);
 
     /// <summary>Checks before a program runs that its external outputs can be sent from here.</summary>
     /// <exception cref="StagingEndedException">One has no mover.</exception>
@@ -158,11 +174,7 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
     internal RemoteInputs RemoteInputsFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
-        _self, _store, _fetcher, _remote, _movers, transfers, pins, order.Activity.Campaign.Text,
-        MoverCatalog.OwnerOf(order))
-    {
-        MayFindByDigest = order.Owner.Site is null,
-    };
+        _self, _store, _fetcher, _remote, _movers, Grants, transfers, pins, order);
 
     /// <summary>Creates the fetcher of a manifest and its files.</summary>
     internal ManifestFetcher ManifestFetcherFor(
@@ -244,7 +256,11 @@ internal sealed class DataFabric : IAsyncDisposable
 
         return own is null
             ? await _fetcher.FetchAsync(need, "", cancellationToken)
-            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "") { Executable = own.Executable };
+            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "")
+            {
+                Executable = own.Executable,
+                OmittedFiles = own.OmittedFiles,
+            };
     }
 
     /// <summary>
@@ -260,6 +276,14 @@ internal sealed class DataFabric : IAsyncDisposable
             string why = found.IsDenied ? "it does not exist, or may not be read" : found.Reason;
             throw new SwarmException(
                 found.IsDenied ? ErrorCode.BadReference : found.Code, $"'{Printable.Of(at.ToString())}': {why}");
+        }
+
+        // These lists go to other sites, which have no way to pass a warning on.
+        if (found.OmittedFiles > 0)
+        {
+            throw new SwarmException(
+                ErrorCode.NotAllowed,
+                $"'{Printable.Of(at.ToString())}' also has files of other users; name the files or folders in it");
         }
 
         await using Stream? content = _store.TryOpen(found.Digest);
@@ -410,6 +434,7 @@ internal sealed class DataFabric : IAsyncDisposable
         await _background.WhenAllAsync();
         Store.Shared.RemoveUnused(TimeSpan.Zero);
         _published.Dispose();
+        EarlierOwners.Dispose();
         _manifests.Dispose();
         _stopping.Dispose();
     }
@@ -431,7 +456,10 @@ internal sealed class DataFabric : IAsyncDisposable
                 return;
             }
 
-            offer = null;
+            // A colleague is told the rule and its remedy. Other denials could name what a link leads to.
+            offer = need is { TakesRefusal: true, Reader.IsConfined: true }
+                && failure is SwarmException { Code: ErrorCode.NotAllowed }
+                    ? Offer(default, 0) with { Refusal = failure.Message } : null;
         }
 
         await _mailbox.PostAsync(new AgentInput.DataLookupCompleted(requester, need.Number, offer), _stopping.Token);
@@ -479,14 +507,20 @@ internal sealed class DataFabric : IAsyncDisposable
             return Offer(default, LocalFiles.Walk(path).Sum(file => file.Stat.SizeBytes));
         }
 
-        FileStat? facts = FileCalls.Stat(path, follow: false);
-        if (facts is { IsFolder: true })
+        ReadableFiles readable = await Access.ListAsync(need.Reader, path, _stopping.Token);
+        if (readable.Files is not [{ RelativePath: "", Stat: { IsFile: true } facts }])
         {
-            return await OfferFolderAsync(path);
+            return await OfferFolderAsync(readable);
         }
 
         (Digest found, long sizeBytes) = await _outside.DescribeAsync(path, _stopping.Token);
-        await using Stream? start = _outside.TryOpen(found);
+        await using Stream? start = _outside.TryOpen(found) ?? _store.TryOpen(found);
+        if (start is null && need.Reader is { IsConfined: true })
+        {
+            // The check below must not be escaped by replacing the file.
+            throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(at.ToString())}' is changing");
+        }
+
         if (start is not null && await FolderList.IsAsync(start, _stopping.Token))
         {
             // A reader would take it for a folder, and fetch whatever digests it names.
@@ -495,21 +529,22 @@ internal sealed class DataFabric : IAsyncDisposable
 
         return Offer(found, sizeBytes) with
         {
-            Executable = facts is { IsExecutable: true },
+            Executable = facts.IsExecutable,
             ModeMask = ContentModes.MaskOf(start ?? Stream.Null),
         };
     }
 
-    private async ValueTask<DataOffer> OfferFolderAsync(string path)
+    private async ValueTask<DataOffer> OfferFolderAsync(ReadableFiles readable)
     {
-        ILookup<bool, FoundFile> found = LocalFiles.WalkWithFolders(path).Files(path).ToLookup(one => one.Stat.IsFile);
+        ILookup<bool, FoundFile> found = readable.Files.ToLookup(one => one.Stat.IsFile);
         IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. found[true]], _stopping.Token);
         byte[] list = FolderList.Encode(_format.ForActiveProtocol(
         [
             .. WriteOrder.Ranked([.. files.Zip(found[true].Select(file => file.Stat.WrittenNanos))]),
             .. found[false].Select(folder => OutputFile.EmptyDirectory(folder.RelativePath)),
         ]));
-        return Offer(await _store.ImportAsync(list, _stopping.Token), list.Length);
+        Digest digest = await _store.ImportAsync(list, _stopping.Token);
+        return Offer(digest, list.Length) with { OmittedFiles = readable.Omitted };
     }
 
     private DataOffer Offer(Digest digest, long sizeBytes) =>

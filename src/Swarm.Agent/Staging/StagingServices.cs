@@ -31,7 +31,8 @@ internal sealed class StagingServices(
     /// <inheritdoc cref="ManifestFormat.HasWaits"/>
     internal bool HasWaits => format.HasWaits;
 
-    internal OutputPublisher Publisher { get; } = new(fabric.Store);
+    internal OutputPublisher Publisher { get; } =
+        new(fabric.Store, new PublicationRights(fabric.Access, fabric.Guard, fabric.Owners));
 
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
     internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, time);

@@ -34,11 +34,10 @@ internal sealed class RealPathGuard(string root, AllowPolicy allow)
             return;
         }
 
-        // The core authorises campaigns' folders by their owners. A file replaces a link of its own name.
+        // The core authorises campaigns' folders by their owners.
         foreach (string path in paths.Where(path => !RefPath.IsWithin(path, RefPath.Campaigns)))
         {
-            string full = Path.Combine(root, path);
-            if (!IsIn(Path.Combine(Resolve(Path.GetDirectoryName(full)!), Path.GetFileName(full)), folders)
+            if (!IsIn(DestinationOf(path), folders)
                 && !allow.Rules.Any(rule => rule.AppliesTo(user) && rule.Data.Contains(path)))
             {
                 throw Refusal(user, path);
@@ -48,15 +47,24 @@ internal sealed class RealPathGuard(string root, AllowPolicy allow)
 
     /// <summary>Whether a real path is in, or contains, one of some paths below the root or absolute.</summary>
     internal bool Overlaps(string real, IEnumerable<string> paths) => paths
-        .Select(path => Resolve(Path.Combine(root, path)))
-        .Any(other => IsIn(real, [other]) || IsIn(other, [real]));
+        .Select(Resolve).Any(other => IsIn(real, [other]) || IsIn(other, [real]));
+
+    /// <summary>The real paths of the folders that the rules for a user list in <c>data</c>.</summary>
+    internal IEnumerable<string> NamedFoldersOf(CampaignOwner user) =>
+        allow.Rules.Where(rule => rule.AppliesTo(user)).SelectMany(rule => rule.Data).Select(Resolve);
+
+    /// <summary>Where a path below the root, or an absolute one, leads. Its end need not exist yet.</summary>
+    internal string Resolve(string path) => RealOf(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, root)));
+
+    /// <summary>The same for a file to be published, which replaces a link of its own name.</summary>
+    internal string DestinationOf(string path) =>
+        Path.Combine(Resolve(Path.GetDirectoryName(path) ?? ""), Path.GetFileName(path));
 
     private static bool IsIn(string real, string[]? folders) =>
         folders is null || folders.Any(folder => RefPath.IsWithin(real, folder.TrimEnd('/')));
 
-    // The end of the path need not exist yet.
-    private static string Resolve(string full) => FileCalls.RealPath(full)
-        ?? (Path.GetDirectoryName(full) is { } above ? Path.Combine(Resolve(above), Path.GetFileName(full)) : full);
+    private static string RealOf(string full) => FileCalls.RealPath(full)
+        ?? (Path.GetDirectoryName(full) is { } above ? Path.Combine(RealOf(above), Path.GetFileName(full)) : full);
 
     private static SwarmException Refusal(CampaignOwner? user, string path) => new(
         ErrorCode.NotAllowed,
@@ -67,5 +75,5 @@ internal sealed class RealPathGuard(string root, AllowPolicy allow)
 
     // Null for no restriction. The core refuses a user to whom no rule applies.
     private string[]? FoldersOf(AllowRule[] rules) => rules.Length == 0 || rules.Any(rule => rule.Data.Count == 0)
-        ? null : [.. rules.SelectMany(rule => rule.Data).Select(folder => Resolve(Path.GetFullPath(folder, root)))];
+        ? null : [.. rules.SelectMany(rule => rule.Data).Select(Resolve)];
 }

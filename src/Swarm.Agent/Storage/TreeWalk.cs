@@ -19,6 +19,9 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
     /// <summary>Whether empty folders are found too.</summary>
     internal bool FindsEmptyFolders { get; init; }
 
+    /// <summary>Is called with an entry that is about to be rejected, and may throw another error.</summary>
+    internal Action<string>? BeforeRefusal { get; init; }
+
     /// <summary>
     /// Whether the walk so far showed the folder as it would look when mounted elsewhere: nothing was left out, and no
     /// link depends on where the folder is.
@@ -129,6 +132,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
     private SwarmException Refuse(string path, string reason)
     {
+        BeforeRefusal?.Invoke(path);
         string shown = RefPath.IsWithin(path, _boundary) && path.Length > _boundary.Length
             ? path[(_boundary.Length + 1)..]
             : path;

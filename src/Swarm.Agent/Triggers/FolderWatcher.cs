@@ -1,5 +1,6 @@
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Triggers;
 
@@ -38,12 +39,16 @@ internal sealed class FolderWatcher(
 
     /// <summary>Finds out what is new in the folder.</summary>
     /// <param name="trigger">The trigger now.</param>
+    /// <param name="rights">Its owner's rights now; null if the owner is not confined.</param>
     /// <param name="takeChanges">Gives the paths that were notified for a folder, with or without subfolders.</param>
     /// <param name="cancellationToken">Ends a listing.</param>
     /// <exception cref="IOException">The folder or the journal cannot be used.</exception>
     /// <exception cref="SwarmException">The folder may not be read at this agent.</exception>
     internal void Refresh(
-        TriggerRecord trigger, Func<string, bool, string[]> takeChanges, CancellationToken cancellationToken)
+        TriggerRecord trigger,
+        FileRights? rights,
+        Func<string, bool, string[]> takeChanges,
+        CancellationToken cancellationToken)
     {
         string? folder = findFolder(trigger);
         Problem = Directory.Exists(folder) ? null : $"'{trigger.Terms.Folder}' is not a folder yet";
@@ -58,6 +63,7 @@ internal sealed class FolderWatcher(
             string[] changes = takeChanges(folder!, _finder.IsRecursive);
             FiredFiles fired = CatchUp(trigger, cancellationToken);
             _pending ??= new PendingSets(trigger.Terms, _finder, fired, time);
+            _pending.Rights = rights;
             _pending.Refresh(changes, cancellationToken);
         }
 

@@ -1,4 +1,5 @@
 using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Triggers;
@@ -31,6 +32,9 @@ internal sealed class PendingSets(TriggerTerms terms, DataSetFinder finder, Fire
     private long _covered;
 
     internal IEnumerable<PendingSet> All => _sets.Values;
+
+    /// <summary>The current rights of the trigger's owner; null if the owner is not confined.</summary>
+    internal FileRights? Rights { get; set; }
 
     /// <summary>How many further usable sets the last listing found.</summary>
     internal int Overflow { get; private set; }
@@ -137,9 +141,10 @@ internal sealed class PendingSets(TriggerTerms terms, DataSetFinder finder, Fire
         set.Files.Length > 0 && set.Files.All(file => file.GetMarks().All(fired.Contains));
 
     // Null if the trigger is done with the set; otherwise the set, with the reason if it has to be skipped.
-    private DataSet? Unfired(DataSet? set)
+    private DataSet? Unfired(DataSet? found)
     {
-        if (set is null || IsDone(set))
+        if (found is null || IsDone(found)
+            || (Rights is null ? found : OwnerView.Of(found, finder.Folder, Rights)) is not { } set)
         {
             return null;
         }

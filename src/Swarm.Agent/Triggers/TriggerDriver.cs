@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Staging.Published;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Messages;
@@ -17,6 +19,7 @@ namespace Swarm.Agent.Triggers;
 /// </summary>
 /// <param name="first">The trigger, when this agent began to follow it.</param>
 /// <param name="watcher">The watcher of its folder; null for a schedule.</param>
+/// <param name="access">Tells which of its files the owner may read.</param>
 /// <param name="reader">Reads the replicated state.</param>
 /// <param name="log">Takes the firings.</param>
 /// <param name="users">Checks that the owner is not revoked.</param>
@@ -25,6 +28,7 @@ namespace Swarm.Agent.Triggers;
 internal sealed class TriggerDriver(
     TriggerRecord first,
     FolderWatcher? watcher,
+    FileAccessRules access,
     ICoreReader reader,
     LogWriter log,
     UserAuthenticator users,
@@ -71,8 +75,13 @@ internal sealed class TriggerDriver(
                 if (watcher is not null && !_isExpired)
                 {
                     // A file system that hangs must not keep the agent from stopping.
-                    void Refresh() => watcher.Refresh(turn.Trigger, signal.Take, cancellationToken);
-                    await Task.Run(Refresh, cancellationToken).WaitAsync(cancellationToken);
+                    async Task RefreshAsync()
+                    {
+                        FileRights? rights = await access.OfAsync(turn.Trigger.Owner, cancellationToken);
+                        watcher.Refresh(turn.Trigger, rights, signal.Take, cancellationToken);
+                    }
+
+                    await Task.Run(RefreshAsync, cancellationToken).WaitAsync(cancellationToken);
                 }
 
                 (hasFired, problem) = turn.MayFire ? await TryFireAsync(turn, cancellationToken) : (false, null);

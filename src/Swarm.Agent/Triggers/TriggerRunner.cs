@@ -65,7 +65,8 @@ internal sealed class TriggerRunner(
 
                 foreach (TriggerRecord trigger in triggers.Where(trigger => !_drivers.ContainsKey(KeyOf(trigger))))
                 {
-                    TriggerDriver driver = new(trigger, WatcherOf(trigger), reader, log, users, time, logger);
+                    TriggerDriver driver =
+                        new(trigger, WatcherOf(trigger), fabric.Access, reader, log, users, time, logger);
                     _drivers[KeyOf(trigger)] = (driver, driver.RunAsync(ending.Token));
                 }
 

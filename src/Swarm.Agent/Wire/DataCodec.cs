@@ -16,6 +16,7 @@ internal static class DataCodec
         SizeBytes = need.SizeBytes,
         IsSizeOnly = need.IsSizeOnly,
         WaitId = need.WaitId,
+        TakesRefusal = need.TakesRefusal,
         Reader = need.Reader?.Name ?? "",
         ReaderGroups = { need.Reader?.Groups ?? [] },
         KeptPaths = { need.KeptPaths ?? [] },
@@ -35,6 +36,7 @@ internal static class DataCodec
             {
                 IsSizeOnly = wire.IsSizeOnly,
                 WaitId = wire.WaitId,
+                TakesRefusal = wire.TakesRefusal,
                 Reader = wire.Reader.Length == 0 ? null : new CampaignOwner(wire.Reader, [.. wire.ReaderGroups]),
                 KeptPaths = wire.KeptPaths.Count == 0 ? null : [.. wire.KeptPaths],
             };
@@ -50,6 +52,8 @@ internal static class DataCodec
         Executable = offer.Executable,
         ModeMask = offer.ModeMask,
         IsPending = offer.IsPending,
+        OmittedFiles = offer.OmittedFiles,
+        Refusal = offer.Refusal,
     };
 
     internal static DataOffer Read(Raw.Offer wire) => new(
@@ -62,6 +66,8 @@ internal static class DataCodec
         Executable = wire.Executable,
         ModeMask = wire.ModeMask,
         IsPending = wire.IsPending,
+        OmittedFiles = WireCheck.NonNegative(wire.OmittedFiles, "a number of files"),
+        Refusal = wire.Refusal,
     };
 
     private static DataRef.At ReadAt(string text) => DataRef.Parse(text) as DataRef.At

@@ -85,7 +85,13 @@ internal static class InviteCommand
     {
         if (options is { IsUser: true, IsTrusted: true })
         {
-            context.Terminal.Warn([$"the programs of {options.Name} can read all keys of the agents' accounts"]);
+            context.Terminal.Warn([$"the programs of {options.Name} can read all data and keys on every host"]);
+        }
+        else
+        {
+            context.Terminal.WriteMessage(options.IsUser
+                ? $"{options.Name} can add files on the hosts, and read their own and the world-readable ones."
+                : $"{options.Name} can read the log and all data of the swarm.");
         }
 
         context.Terminal.WriteMessage(

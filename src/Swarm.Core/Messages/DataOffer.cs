@@ -16,4 +16,10 @@ public sealed record DataOffer(AgentId Holder, string Endpoint, long SizeBytes, 
 
     /// <summary>Whether the holder is still hashing, so that the requester has to ask again.</summary>
     public bool IsPending { get; init; }
+
+    /// <summary>How many files a folder's list lacks because they belong to other users than the reader.</summary>
+    public int OmittedFiles { get; init; }
+
+    /// <summary>Why the reader may not have the path, in place of an offer; empty otherwise.</summary>
+    public string Refusal { get; init; } = "";
 }

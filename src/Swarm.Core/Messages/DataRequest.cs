@@ -31,4 +31,7 @@ public sealed record DataRequest(long Number, Digest? Digest, DataRef.At? At, lo
 
     /// <summary>The same in all requests of one wait for a pending offer; 0 if no such offer is wanted.</summary>
     public long WaitId { get; init; }
+
+    /// <summary>Whether the holder may answer with a <see cref="DataOffer.Refusal"/>.</summary>
+    public bool TakesRefusal { get; init; }
 }

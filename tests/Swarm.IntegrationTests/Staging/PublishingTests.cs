@@ -95,7 +95,7 @@ public sealed class PublishingTests : IAsyncLifetime
         _site.Write("shelf/a", "accepted");
         PublishItem item = new("shelf", "a", (await _site.Store.ImportAsync([1], default)).ToString(), false);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await new OutputPublisher(_site.Store)
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await _site.Staging.Publisher
             .PublishAsync([item], _site.Root, Orders.Single(Shelving("make", "")), new CancellationToken(true)));
 
         Assert.Equal(["a=accepted"], Shelf());

@@ -78,6 +78,9 @@ internal sealed class TestSite : IAsyncDisposable
             format,
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);
+
+        // There is no log from which to derive the owners of earlier files.
+        DurableFile.Put(Path.Combine(Folders.Owners, "complete"), [], overwrite: true);
         Staging = new StagingServices(Fabric, catalog, format, TimeProvider.System, NullLogger<DataFabric>.Instance);
         Directory.CreateDirectory(Folders.Plugins);
         _plugins = new([.. BuiltInPlugins.All(), .. net.Plugins]);

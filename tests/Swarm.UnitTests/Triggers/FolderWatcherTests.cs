@@ -3,6 +3,7 @@ using System.IO.MemoryMappedFiles;
 using System.Text;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Agent.Triggers;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
@@ -22,6 +23,7 @@ public sealed class FolderWatcherTests : IDisposable
     private readonly List<string> _changes = [];
     private TriggerRecord _trigger = null!;
     private FolderWatcher _watcher = null!;
+    private Func<FileRights>? _rights;
 
     private string Folder => Path.Combine(_root, "in");
 
@@ -337,6 +339,29 @@ public sealed class FolderWatcherTests : IDisposable
         Assert.Equal(2, backlog.Skipped.Count(set => set.Fault!.Contains("UTF-8", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void The_trigger_of_a_colleague_fires_and_names_only_what_its_owner_may_see()
+    {
+        FileOwners owners = new(new AgentFolders(_root));
+        _rights = () => new FileRights(new("ann", [CampaignOwner.Sandboxed]), owners, [_root], [], []);
+        Begin(TriggerSamples.Folder with { Pattern = "**/*" });
+        Look(0);
+        Write("open", "private", "bobs", "closed/hidden", "closed/anns");
+        Bash("chmod 755 .; chmod 644 open bobs closed/*; chmod 600 private; chmod 700 closed");
+        foreach ((string name, string user) in new[] { ("bobs", "bob"), ("closed/anns", "ann") })
+        {
+            string path = Path.Combine(Folder, name);
+            FileOwner owner = new(user, false, CampaignId.Parse("c"));
+            owners.Add([(path, OwnedFile.Of(owner, default, FileCalls.Stat(path, follow: false)!.Value))]);
+        }
+
+        Assert.Equal(["closed/anns", "open"], Fire().Concat(Fire()).Concat(Fire()).Order());
+        Assert.Equal("private", Assert.Single(_watcher.Backlog!.Skipped).Key);
+
+        Bash("chmod o+r private");
+        Assert.Equal(["private"], Fire());
+    }
+
     private void Bash(string script)
     {
         using Process bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { WorkingDirectory = Folder })!;
@@ -365,7 +390,7 @@ public sealed class FolderWatcherTests : IDisposable
     private TriggerFile[] Look(int afterSeconds)
     {
         _time.Seconds += afterSeconds;
-        _watcher.Refresh(_trigger, (_, _) => [.. _changes], CancellationToken.None);
+        _watcher.Refresh(_trigger, _rights?.Invoke(), (_, _) => [.. _changes], CancellationToken.None);
         _changes.Clear();
         CampaignGraph template = TriggerCodec.Decode(_trigger.Definition.Bytes).Template;
 #pragma warning disable VSTHRD002 // It runs on the thread pool, and needs nothing from this thread.

@@ -70,7 +70,7 @@ public sealed class TriggerDriverTests : IDisposable
         _log.Now = _log.Now.Plus(90_000_000);
         TriggerRecord trigger = _log.Core.Queries.Triggers.Find("nightly")!;
         TriggerDriver driver =
-            new(trigger, null, _log, _log.WriterOf(_log, _swarm.Time), users, _swarm.Time, NullLogger.Instance);
+            new(trigger, null, null!, _log, _log.WriterOf(_log, _swarm.Time), users, _swarm.Time, NullLogger.Instance);
         _running = driver.RunAsync(_ending.Token);
         return driver;
     }

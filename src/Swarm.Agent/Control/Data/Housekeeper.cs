@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core;
@@ -16,6 +17,7 @@ internal sealed class Housekeeper(
     LogWriter log,
     RetentionHold hold,
     DiskContentStore store,
+    DataFabric fabric,
     DeletedCampaigns deleted,
     GarbageCollector collector,
     TimeProvider time,
@@ -48,16 +50,10 @@ internal sealed class Housekeeper(
                 Timeout.InfiniteTimeSpan,
                 cancellationToken);
             (RetentionLimits, long) seen = await reader.QueryAsync((core, _) => Progress(core), cancellationToken);
-            try
-            {
-                await SweepAsync(cancellationToken);
-            }
-            catch (Exception e)
-                when (e is SwarmException or FormatException or IOException or UnauthorizedAccessException)
-            {
-                Log.HousekeepingFailed(logger, e.Message);
-            }
 
+            // The log tells the owners of earlier files only until it forgets their campaigns.
+            await TryAsync(fabric.EarlierOwners.RecordAsync, cancellationToken);
+            await TryAsync(SweepAsync, cancellationToken);
             await reader.WaitAsync(core => Progress(core) != seen, s_period, cancellationToken);
         }
     }
@@ -84,6 +80,18 @@ internal sealed class Housekeeper(
             && (now >= _nextDaily || deleted.HasListBefore(isOn ? DateTimeOffset.MaxValue : now - s_delay)))
         {
             await CollectAsync(cancellationToken);
+        }
+    }
+
+    private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await work(cancellationToken);
+        }
+        catch (Exception e) when (e is SwarmException or FormatException or IOException or UnauthorizedAccessException)
+        {
+            Log.HousekeepingFailed(logger, e.Message);
         }
     }
 

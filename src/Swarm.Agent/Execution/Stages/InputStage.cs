@@ -50,7 +50,7 @@ internal sealed class InputStage(
     private async ValueTask<StagedAttempt> AddInputsAsync(StagedAttempt staged, CancellationToken cancellationToken)
     {
         attempt.Workspace.Create();
-        Services.Staging.Publisher.CheckDestinations(attempt.Workspace);
+        await Services.Staging.Publisher.CheckDestinationsAsync(attempt.Workspace, cancellationToken);
         InputSharing sharing = Spec.Inputs.Any(input => input.IsReadOnly) && plugin.SharesInputs(Spec)
             ? await executor.GetSharingAsync(cancellationToken) : default;
         sharing = sharing with { HasNoPrograms = executor.CopiesWorkspace || PluginTraits.StartsNoProgram(Spec) };
@@ -85,14 +85,15 @@ internal sealed class InputStage(
         fabric.RequireSenders(Spec);
         await (Spec.IsIntermediate ? fabric.ThrottleProducerAsync(cancellationToken) : Task.CompletedTask);
         long beganNanos = order.Inputs.Count > 0 ? WriteWindow.Now(Services.Staging.Time) : 0;
-        IReadOnlyList<PlannedFile>[] plans =
-            Spec.Inputs.Count == 0 ? [] : await FetchAsync(transfers, cancellationToken);
+        (IReadOnlyList<PlannedFile>[] plans, string[] warnings) =
+            Spec.Inputs.Count == 0 ? ([], []) : await FetchAsync(transfers, cancellationToken);
         Digest? reuseKey = await Services.Staging.Cache.KeyOfAsync(order, plans, cancellationToken);
         StagedInputs inputs = plans.Length == 0 ? staged.Inputs : await PlaceAsync(plans, sharing, cancellationToken);
-        return staged with { Inputs = inputs with { BeganNanos = beganNanos }, ReuseKey = reuseKey };
+        inputs = inputs with { BeganNanos = beganNanos, Warnings = [.. inputs.Warnings, .. warnings] };
+        return staged with { Inputs = inputs, ReuseKey = reuseKey };
     }
 
-    private async ValueTask<IReadOnlyList<PlannedFile>[]> FetchAsync(
+    private async ValueTask<(IReadOnlyList<PlannedFile>[] Plans, string[] Warnings)> FetchAsync(
         TransferTracker transfers, CancellationToken cancellationToken)
     {
         RunOrder order = attempt.Order;
@@ -111,7 +112,7 @@ internal sealed class InputStage(
             plans[i] = [.. plans[i].Where(file => seen.Add((file.Target, file.Digest)))];
         }
 
-        return plans;
+        return (plans, [.. planner.Warnings]);
     }
 
     private async ValueTask<StagedInputs> PlaceAsync(

@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Staging.Inputs;
@@ -17,6 +20,7 @@ internal sealed class InputPlanner(
     RunOrder order,
     LocalAgentInfo self,
     LocalFiles local,
+    FileAccessRules access,
     DiskContentStore store,
     ContentFetcher fetcher,
     SmallBlobFetcher small,
@@ -37,6 +41,11 @@ internal sealed class InputPlanner(
     private readonly string _campaign = order.Activity.Campaign.Text;
     private readonly TransferTracker _transfers = travel;
     private readonly HashSet<int> _gatheredProducers = [];
+    private readonly ConcurrentDictionary<DataRef, int> _omitted = [];
+
+    /// <summary>A warning for each planned folder that lacks the files of other users.</summary>
+    internal IEnumerable<string> Warnings => _omitted
+        .Select(one => ReadableFiles.DescribeOmitted(one.Key, one.Value)).Order(StringComparer.Ordinal);
 
     /// <summary>Whether it plans for a campaign that is not submitted, and so records nothing.</summary>
     internal bool IsForecast { get; set; }
@@ -141,7 +150,7 @@ internal sealed class InputPlanner(
             case DataRef.Output output:
                 return await PlanOutputAsync(output, input, cancellationToken);
             case DataRef.At at when self.Matches(at.Place) && local.Find(at, order.Owner) is { } path:
-                return PlanLocal(path, input);
+                return await PlanLocalAsync(path, input, cancellationToken);
             case DataRef.At { Place.Site: not null } at:
                 return await PlanAtSiteAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.At at when await ftp.UrlOfAsync(at, cancellationToken) is { } url:
@@ -149,9 +158,10 @@ internal sealed class InputPlanner(
             case DataRef.At at:
                 return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.Uri { Scheme: "file" or "local" } uri:
-                return PlanInPlace(local.Find(uri, order.Owner) ?? throw NotFound(input.Ref), input);
+                return await PlanInPlaceAsync(
+                    local.Find(uri, order.Owner) ?? throw NotFound(input.Ref), input, cancellationToken);
             case DataRef.Folder folder:
-                return PlanLocal(FindInCampaign(folder) ?? throw NotFound(folder), input);
+                return await PlanLocalAsync(FindInCampaign(folder) ?? throw NotFound(folder), input, cancellationToken);
             case DataRef.Uri uri:
                 return await remoteInputs
                     .PlanAsync(uri, input, cancellationToken);
@@ -169,9 +179,10 @@ internal sealed class InputPlanner(
         return SelectFiles(output, new ActivityInput(output, output.Path), all, _graph.Activities[producer]);
     }
 
-    private List<PlannedFile> PlanInPlace(string path, ActivityInput input)
+    private async Task<List<PlannedFile>> PlanInPlaceAsync(
+        string path, ActivityInput input, CancellationToken cancellationToken)
     {
-        List<PlannedFile> files = PlanLocal(path, input);
+        List<PlannedFile> files = await PlanLocalAsync(path, input, cancellationToken);
         if (!IsForecast && order.Spec.Environment.ContainsKey(UserPaths.InPlaceVariable))
         {
             InputVersions.RequireUnchanged(store.Folders, order.Activity.Campaign, path, files);
@@ -180,25 +191,26 @@ internal sealed class InputPlanner(
         return files;
     }
 
-    private List<PlannedFile> PlanLocal(string path, ActivityInput input)
+    private async Task<List<PlannedFile>> PlanLocalAsync(
+        string path, ActivityInput input, CancellationToken cancellationToken)
     {
-        TreeWalk walk = LocalFiles.WalkWithFolders(path);
-        FoundFile[] found;
+        ReadableFiles found;
         try
         {
-            found = [.. walk.Files(path)];
+            found = await access.ListAsync(order.Owner, path, cancellationToken);
         }
         catch (UnauthorizedAccessException refused)
         {
             throw Unreadable(input.Ref, refused.Message.TrimEnd('.'));
         }
 
-        if (found.Select(file => file.Path).FirstOrDefault(file => !FileCalls.MayRead(file)) is { } closed)
+        if (found.Files.Select(file => file.Path).FirstOrDefault(file => !FileCalls.MayRead(file)) is { } closed)
         {
             throw Unreadable(input.Ref, $"access to '{closed}' is denied");
         }
 
-        return [.. found.Select(file => Plan(file, RefPath.Join(input.Name, file.RelativePath)))];
+        NoteOmitted(input.Ref, found.Omitted);
+        return [.. found.Files.Select(file => Plan(file, RefPath.Join(input.Name, file.RelativePath)))];
 
         PlannedFile Plan(FoundFile file, string target) => file.Stat.IsFolder
             ? PlannedFile.Of(OutputFile.EmptyDirectory(target), target, input)
@@ -206,8 +218,16 @@ internal sealed class InputPlanner(
                 target, null, file.Stat.SizeBytes, input.Executable || file.Stat.IsExecutable, file.Path)
             {
                 WrittenNanos = file.Stat.WrittenNanos,
-                MountSource = walk.IsRelocatable ? path : null,
+                MountSource = found.IsMountable ? path : null,
             };
+    }
+
+    private void NoteOmitted(DataRef folder, int count)
+    {
+        if (count > 0)
+        {
+            _omitted[folder] = count;
+        }
     }
 
     private StagingEndedException Unreadable(DataRef reference, string why) => StagingEndedException.NotHere(
@@ -446,7 +466,13 @@ internal sealed class InputPlanner(
                 + "path as it is below that agent's root");
         }
 
+        if (outcome.Code == ErrorCode.NotAllowed)
+        {
+            throw new SwarmException(outcome.Code, $"'{Printable.Of(at.ToString())}': {outcome.Reason}");
+        }
+
         RequireFetched(outcome, $"'{Printable.Of(at.ToString())}'", -1);
+        NoteOmitted(at, outcome.OmittedFiles);
         pins.Pin(outcome.Digest);
         IReadOnlyList<OutputFile>? folder = await ReadFolderListAsync(outcome.Digest, at, cancellationToken);
         if (folder is null)

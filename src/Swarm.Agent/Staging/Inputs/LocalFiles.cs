@@ -44,10 +44,6 @@ internal sealed class LocalFiles(FabricOptions options, string root, RealPathGua
     internal static IEnumerable<FoundFile> Walk(string path) =>
         new TreeWalk(path, ErrorCode.BadReference) { SkipsInternal = true }.Files(path);
 
-    /// <summary>The same walk, which finds empty folders too.</summary>
-    internal static TreeWalk WalkWithFolders(string path) =>
-        new(path, ErrorCode.BadReference) { SkipsInternal = true, FindsEmptyFolders = true };
-
     private static bool IsBelow(string path, string folder) =>
         RefPath.IsWithin(path, (FileCalls.RealPath(folder) ?? Path.GetFullPath(folder)).TrimEnd('/'));
 

@@ -2,6 +2,8 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
+using Swarm.Core.Messages;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Staging.Inputs;
@@ -16,13 +18,13 @@ internal sealed class RemoteInputs(
     ContentFetcher fetcher,
     RemoteFetcher remote,
     MoverCatalog movers,
+    ContentGrants grants,
     TransferTracker travel,
     ContentPins.Scope pins,
-    string campaign,
-    DataOwner owner)
+    RunOrder order)
 {
-    /// <summary>Whether a digest is enough to get stored content. For a user of another site it is not.</summary>
-    internal bool MayFindByDigest { get; init; } = true;
+    private readonly string _campaign = order.Activity.Campaign.Text;
+    private readonly DataOwner _owner = MoverCatalog.OwnerOf(order);
 
     /// <summary>The files of an input, all in the store.</summary>
     /// <exception cref="StagingEndedException">They are unavailable.</exception>
@@ -30,8 +32,7 @@ internal sealed class RemoteInputs(
         DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
     {
         RequireMover(reference);
-        if (MayFindByDigest && reference.Digest is { } digest
-            && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+        if (reference.Digest is { } digest && MayFind(digest)
             && await FindAsync(digest, input, cancellationToken) is { } found)
         {
             return [found];
@@ -39,16 +40,17 @@ internal sealed class RemoteInputs(
 
         await travel.BeginAsync();
         RemoteOutcome outcome = await remote.FetchAsync(
-            reference with { Digest = null }, campaign, owner, cancellationToken);
+            reference with { Digest = null }, _campaign, _owner, cancellationToken);
         travel.Add(outcome.Moved.Claim());
         RequireFetched(outcome);
+        grants.Add(order.Owner, outcome.Files.Select(file => file.Digest));
         return [.. outcome.Files.Select(file => Plan(file, input))];
     }
 
     /// <summary>Pins a content that the owner may have by its digest alone, and fetches it from a peer.</summary>
     /// <returns>Whether it is in the store now.</returns>
     internal async Task<bool> TryFetchAsync(Digest digest, CancellationToken cancellationToken) =>
-        MayFindByDigest && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+        MayFind(digest)
         && await FindAsync(digest, ActivityInput.Of(new DataRef.Relative("content")), cancellationToken) is not null;
 
     /// <summary>The same for a content to which the owner's credentials are known to give access.</summary>
@@ -60,8 +62,8 @@ internal sealed class RemoteInputs(
             return true;
         }
 
-        remote.Protected.Add(digest, ProtectedContent.ScopeOf(owner));
-        FetchOutcome outcome = await fetcher.FetchAsync(digest, sizeBytes, campaign, cancellationToken);
+        remote.Protected.Add(digest, ProtectedContent.ScopeOf(_owner));
+        FetchOutcome outcome = await fetcher.FetchAsync(digest, sizeBytes, _campaign, cancellationToken);
         travel.Add(outcome.Moved.Claim());
         return outcome.Succeeded;
     }
@@ -70,13 +72,18 @@ internal sealed class RemoteInputs(
     internal async Task<Digest> AddAsync(string path, bool isProtected, CancellationToken cancellationToken)
     {
         Digest digest = (await store.ImportFileAsync(path, pins, cancellationToken)).Digest;
+        grants.Add(order.Owner, [digest]);
         if (isProtected)
         {
-            remote.Protected.Add(digest, ProtectedContent.ScopeOf(owner));
+            remote.Protected.Add(digest, ProtectedContent.ScopeOf(_owner));
         }
 
         return digest;
     }
+
+    // A digest gives nothing to a user of another site, and a colleague only what they have had before.
+    private bool MayFind(Digest digest) => order.Owner.Site is null && grants.Allows(order.Owner, digest)
+        && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(_owner));
 
     private PlannedFile Plan(OutputFile file, ActivityInput input)
     {
@@ -108,7 +115,7 @@ internal sealed class RemoteInputs(
         }
 
         await travel.BeginAsync();
-        FetchOutcome outcome = await fetcher.FetchAsync(digest, 0, campaign, cancellationToken);
+        FetchOutcome outcome = await fetcher.FetchAsync(digest, 0, _campaign, cancellationToken);
         travel.Add(outcome.Moved.Claim());
         return outcome.Succeeded
             ? new PlannedFile(input.Name, digest, outcome.Bytes, input.Executable || outcome.Executable) : null;

@@ -1,6 +1,7 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 
@@ -10,7 +11,7 @@ namespace Swarm.Agent.Staging.Outputs;
 /// Publishes stored outputs at their user-visible paths, before the attempt's result is reported. It first prepares all
 /// files under temporary names and then renames them, so each file, and each new folder, appears atomically.
 /// </summary>
-internal sealed class OutputPublisher(DiskContentStore store)
+internal sealed class OutputPublisher(DiskContentStore store, PublicationRights rights)
 {
     private const int MaxReasonLength = 300;
 
@@ -22,10 +23,15 @@ internal sealed class OutputPublisher(DiskContentStore store)
 
     /// <summary>Fails an attempt before its program runs if a destination is already known to be unusable.</summary>
     /// <exception cref="SwarmException">A path escapes the root, or its folder may not be written.</exception>
-    internal void CheckDestinations(Workspace workspace)
+    internal async ValueTask CheckDestinationsAsync(Workspace workspace, CancellationToken cancellationToken)
     {
-        foreach (OutputPlace place in workspace.Outputs.Where(
-            place => place.Ref is DataRef.At && !workspace.Order.Spec.OptionalOutputs.Contains(place.Ref)))
+        OutputPlace[] places =
+        [
+            .. workspace.Outputs.Where(
+                place => place.Ref is DataRef.At && !workspace.Order.Spec.OptionalOutputs.Contains(place.Ref)),
+        ];
+        await rights.RequireAsync(workspace.Order, places.Select(place => place.PublishedPath), cancellationToken);
+        foreach (OutputPlace place in places)
         {
             string path = Path.Combine(Root, place.PublishedPath);
             while (!Directory.Exists(path))
@@ -77,6 +83,8 @@ internal sealed class OutputPublisher(DiskContentStore store)
         _pending.Begin();
         try
         {
+            FileRights? confined =
+                await rights.RequireAsync(order, items.Select(item => item.Target), cancellationToken);
             foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
             {
                 current = output.Key;
@@ -87,6 +95,7 @@ internal sealed class OutputPublisher(DiskContentStore store)
             await PrepareFilesAsync(prepared, failed => current = failed, cancellationToken);
             await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
+            rights.Record(order, prepared);
             lock (_pending.Gate)
             {
                 // The core closes an attempt before it starts the next one, so a closed one cannot get past this.
@@ -95,7 +104,7 @@ internal sealed class OutputPublisher(DiskContentStore store)
                 foreach (PreparedOutput output in prepared)
                 {
                     current = output.Name;
-                    Commit(output, yielded, publication);
+                    Commit(output, yielded, publication, confined);
                 }
 
                 superseded.ForEach(publication.Remove);
@@ -293,7 +302,8 @@ internal sealed class OutputPublisher(DiskContentStore store)
         return superseded;
     }
 
-    private void Commit(PreparedOutput output, IReadOnlySet<string> yielded, Publication publication)
+    private void Commit(
+        PreparedOutput output, IReadOnlySet<string> yielded, Publication publication, FileRights? confined)
     {
         if (output.NewFolder is { } folder && FileCalls.TryRename(folder, output.Path))
         {
@@ -318,12 +328,12 @@ internal sealed class OutputPublisher(DiskContentStore store)
             }
             else if (temporary is not null && !(yielded.Contains(item.Target) && File.Exists(target)))
             {
-                publication.Replace(item.Target, target, temporary);
+                publication.Replace(item.Target, target, temporary, confined);
             }
         }
     }
 
-    private static Digest DigestOf(PublishItem item) => Digest.TryParse(item.Content, out Digest digest) ? digest
+    internal static Digest DigestOf(PublishItem item) => Digest.TryParse(item.Content, out Digest digest) ? digest
         : throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is not a digest");
 
     private static async ValueTask<bool> HasContentAsync(

@@ -1,5 +1,6 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
 
 namespace Swarm.Agent.Staging.Outputs;
 
@@ -41,7 +42,9 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     /// <param name="target">The destination's path below the agent's root.</param>
     /// <param name="path">Its real path.</param>
     /// <param name="temporary">The file.</param>
-    internal void Replace(string target, string path, string temporary)
+    /// <param name="confined">The rights of its owner; null for one who may replace any file.</param>
+    /// <exception cref="SwarmException">Somebody else's file has appeared there.</exception>
+    internal void Replace(string target, string path, string temporary, FileRights? confined)
     {
         if (FileCalls.TryRename(temporary, path))
         {
@@ -49,6 +52,7 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
             return;
         }
 
+        confined?.RequireWritable(path);
         FileStat? before = FileCalls.Stat(path, follow: false);
         Apply(path, () => File.Move(temporary, path, overwrite: true));
         if (before is { IsFile: true } file && _changes[^1].Backup is { } backup)

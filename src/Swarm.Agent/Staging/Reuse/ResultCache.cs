@@ -4,13 +4,14 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Staging.Reuse;
 
 /// <summary>
-/// Caches the outputs of repeatable activities, keyed by a digest of the command, input contents, environment and
-/// programs.
+/// Caches the outputs of repeatable activities, keyed by a digest of the owner, command, input contents, environment
+/// and programs.
 /// </summary>
 internal sealed class ResultCache
 {
@@ -44,7 +45,7 @@ internal sealed class ResultCache
     internal async ValueTask<Digest?> KeyOfAsync(
         RunOrder order, IReadOnlyList<IReadOnlyList<PlannedFile>> inputs, CancellationToken cancellationToken)
     {
-        // Another site neither gets the results of this site's users, nor provides any for them.
+        // Another site keeps its own record of its users' repeatable results.
         ActivitySpec spec = order.Spec;
         if (!spec.IsRepeatable || order.Owner.Site is not null || spec.Outputs.Count + spec.OutputPatterns.Count == 0
             || spec.Outputs.Any(output => output is DataRef.Uri))
@@ -65,6 +66,7 @@ internal sealed class ResultCache
 
         // Only when they are used, so that the keys of earlier releases stay valid.
         void AddIfAny(string kind, string[] values) => Array.ForEach(values, value => Add(kind, [value]));
+        AddIfAny("owner", order.Owner.Name == CampaignOwner.Local.Name ? [] : [order.Owner.Name]);
         AddIfAny("optional", [.. spec.OptionalOutputs.Select(output => output.ToString())]);
         AddIfAny("pattern", [.. spec.OutputPatterns.Select(pattern => $"{pattern.IsOptional} {pattern.Glob}")]);
         AddIfAny("stdin", spec.StandardInput is { } input ? [input] : []);

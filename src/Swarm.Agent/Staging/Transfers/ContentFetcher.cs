@@ -142,13 +142,22 @@ internal sealed class ContentFetcher(
     {
         // Any member can claim to be hashing a digest, so that wait has a limit. Only its own agent answers for a path.
         double limitSeconds = need.Digest is null ? double.MaxValue : need.SizeBytes / MinHashedBytesPerSecond;
-        need = need with { WaitId = limitSeconds < 1 ? 0 : Interlocked.Increment(ref _waits) };
+        need = need with
+        {
+            WaitId = limitSeconds < 1 ? 0 : Interlocked.Increment(ref _waits),
+            TakesRefusal = need.Reader is { IsConfined: true },
+        };
         for (long? since = null; ;)
         {
             AgentId holder;
             using (await locator.EnterAsync(stopping))
             {
                 Effect.Fetch answer = await locator.LocateAsync(need, stopping);
+                if (need.TakesRefusal && answer.Offers.FirstOrDefault(offer => offer.Refusal.Length > 0) is { } refused)
+                {
+                    return new FetchOutcome(ErrorCode.NotAllowed, default, 0, Printable.Of(refused.Refusal, 600));
+                }
+
                 DataOffer[] ready = [.. answer.Offers.Where(offer => !offer.IsPending)];
                 if (ready.Length > 0 || answer.Offers.Count == 0 || need.WaitId == 0)
                 {
@@ -183,7 +192,12 @@ internal sealed class ContentFetcher(
         try
         {
             HolderTransfer transfer = new(store, peers, mailbox, time, logger, traffic, campaign, stopping);
-            return await traffic.InSlotAsync(isSmall: false, () => transfer.RunAsync(answer.Offers), stopping);
+            FetchOutcome outcome =
+                await traffic.InSlotAsync(isSmall: false, () => transfer.RunAsync(answer.Offers), stopping);
+            return outcome with
+            {
+                OmittedFiles = answer.Offers.FirstOrDefault(offer => offer.Digest == outcome.Digest)?.OmittedFiles ?? 0,
+            };
         }
         catch (SwarmException failure)
         {

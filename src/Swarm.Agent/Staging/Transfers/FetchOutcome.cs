@@ -22,6 +22,9 @@ internal sealed record FetchOutcome(ErrorCode Code, Digest Digest, long Bytes, s
     /// <summary>Whether the source file is executable.</summary>
     internal bool Executable { get; init; }
 
+    /// <summary>How many files a folder's list lacks because they belong to other users.</summary>
+    internal int OmittedFiles { get; init; }
+
     /// <summary>The bytes transferred; zero if it was cached.</summary>
     internal MovedBytes Moved { get; init; } = new();
 }

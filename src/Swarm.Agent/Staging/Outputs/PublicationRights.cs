@@ -1,0 +1,46 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Published;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Ownership;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Staging.Outputs;
+
+/// <summary>Checks that an attempt's owner may publish files, and records that those are the owner's.</summary>
+internal sealed class PublicationRights(FileAccessRules access, RealPathGuard guard, FileOwners owners)
+{
+    /// <summary>Requires that the owner may write at some paths below the root.</summary>
+    /// <returns>The owner's rights; null if nothing limits them at these paths.</returns>
+    /// <exception cref="SwarmException">The owner may not.</exception>
+    internal async ValueTask<FileRights?> RequireAsync(
+        RunOrder? order, IEnumerable<string> paths, CancellationToken cancellationToken)
+    {
+        string[] shared = order is { Owner.IsConfined: true } ? [.. paths.Where(IsShared)] : [];
+        FileRights? rights = shared.Length == 0 ? null : await access.OfAsync(order!.Owner, cancellationToken);
+        Array.ForEach(shared, path => rights!.RequireWritable(guard.DestinationOf(path)));
+        return rights;
+    }
+
+    /// <summary>Records the files that wait under temporary names. One that stays as it is keeps its owner.</summary>
+    /// <exception cref="IOException">The record cannot be written.</exception>
+    internal void Record(RunOrder? order, IEnumerable<PreparedOutput> outputs)
+    {
+        if (order is null)
+        {
+            return;
+        }
+
+        FileOwner owner = FileOwner.Of(order.Owner, order.Activity.Campaign);
+        owners.Add(
+            from output in outputs
+            where IsShared(output.Name)
+            from file in output.Files
+            where file.Temporary is not null
+            let stat = FileCalls.Stat(file.Temporary!, follow: false) ?? throw new FileNotFoundException()
+            select (
+                output.NewFolder is null ? file.Path : Path.Combine(output.Path, file.Item.Below),
+                OwnedFile.Of(owner, OutputPublisher.DigestOf(file.Item), stat)));
+    }
+
+    private static bool IsShared(string path) => !RefPath.IsWithin(path, RefPath.Campaigns);
+}

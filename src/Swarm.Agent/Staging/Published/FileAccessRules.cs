@@ -1,0 +1,50 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Ownership;
+using Swarm.Core.Authorisation;
+
+namespace Swarm.Agent.Staging.Published;
+
+/// <summary>Gathers what <see cref="FileRights"/> needs from this agent's settings, its records and the log.</summary>
+internal sealed class FileAccessRules(
+    AgentId self,
+    FabricOptions options,
+    string root,
+    ICoreReader reader,
+    RealPathGuard guard,
+    FileOwners owners,
+    EarlierOwners earlier)
+{
+    /// <summary>The rights of a user now; null if the user is not confined.</summary>
+    /// <exception cref="SwarmException">The owners of earlier files are not known yet.</exception>
+    internal async ValueTask<FileRights?> OfAsync(CampaignOwner? user, CancellationToken cancellationToken)
+    {
+        if (user is not { IsConfined: true })
+        {
+            return null;
+        }
+
+        await earlier.RecordAsync(cancellationToken);
+        string[] watched = !reader.IsRunning ? [] : await reader.QueryAsync(
+            (core, _) => core.Queries.Triggers.All.Where(trigger => trigger.Owner.Name != user.Name)
+                .Select(trigger => trigger.Terms.Folder).OfType<DataRef.At>()
+                .Where(folder => folder.Place.Agent == self.Text)
+                .Select(folder => folder.IsAbsolute ? "/" + folder.Path : folder.Path).ToArray(),
+            cancellationToken);
+
+        // The core authorises the campaigns' folders by their owners.
+        return new FileRights(
+            user,
+            owners,
+            [.. options.AllowedFileRoots.Select(Path.GetFullPath).Prepend(root).Select(guard.Resolve)],
+            [.. guard.NamedFoldersOf(user), guard.Resolve(RefPath.Campaigns)],
+            [.. watched.Select(guard.Resolve)]);
+    }
+
+    /// <summary>What a user may read at and below a real path.</summary>
+    /// <exception cref="SwarmException">It is closed to the user, or has an entry that cannot be staged.</exception>
+    internal async ValueTask<ReadableFiles> ListAsync(
+        CampaignOwner? user, string path, CancellationToken cancellationToken) =>
+        (await OfAsync(user, cancellationToken))?.Read(path) ?? ReadableFiles.All(path);
+}

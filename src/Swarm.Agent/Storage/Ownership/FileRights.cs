@@ -1,0 +1,137 @@
+using Swarm.Agent.Platform;
+using Swarm.Core.Authorisation;
+
+namespace Swarm.Agent.Storage.Ownership;
+
+/// <summary>
+/// Decides what a <see cref="CampaignOwner.IsConfined"/> user may do with files, for one listing or publication
+/// (docs/operators/authorisation.md#colleagues). It is not thread-safe.
+/// </summary>
+/// <param name="user">The user.</param>
+/// <param name="owners">Who published each file.</param>
+/// <param name="roots">
+/// The real paths of the agent's root, first, and of the other folders that it serves. Their own modes do not count.
+/// </param>
+/// <param name="opened">The real paths of the folders in which other rules decide.</param>
+/// <param name="watched">The real paths of the folders that other users' triggers watch.</param>
+internal sealed class FileRights(
+    CampaignOwner user, FileOwners owners, string[] roots, string[] opened, string[] watched)
+{
+    private const int OthersRead = 0x4;
+    private const int OthersSearch = 0x1;
+
+    private readonly Dictionary<string, int> _modes = new(StringComparer.Ordinal);
+
+    /// <summary>The user's own files at and below a real path, and those of the operator.</summary>
+    /// <exception cref="SwarmException">One of the operator's is closed to others.</exception>
+    internal ReadableFiles List(string start)
+    {
+        if (IsOpened(start))
+        {
+            return ReadableFiles.All(start);
+        }
+
+        // The walk's own refusal names the entry.
+        TreeWalk walk = ReadableFiles.WalkOf(start, path => RequireOpen(ClosedAbove(path, start)));
+        List<FoundFile> files = [];
+        int omitted = 0;
+        foreach (FoundFile file in walk.Files(start))
+        {
+            FileOwner? owner = owners.Find(file.Path, file.Stat);
+            if (owner?.Name == user.Name || IsOpened(file.Path))
+            {
+                files.Add(file);
+            }
+            else if (owner is { IsOperator: false })
+            {
+                omitted++;
+            }
+            else if ((ClosedAbove(file.Path, start) ?? ClosedItself(file)) is not { } closed)
+            {
+                files.Add(file);
+            }
+            else if (file.Stat.IsFile || file.Path == start)
+            {
+                // A closed empty folder is left out, because it has no record and may well be another user's.
+                RequireOpen(closed);
+            }
+        }
+
+        // A mounted folder would also show the files that arrive later.
+        return new ReadableFiles(files, omitted, IsMountable: files is [{ Stat.IsFile: true, RelativePath: "" }]);
+    }
+
+    /// <summary>The same for a path that the user has named.</summary>
+    /// <exception cref="SwarmException">Also if all of it belongs to other users.</exception>
+    internal ReadableFiles Read(string start) => List(start) is { Files.Count: > 0 } found ? found
+        : throw Refusal($"'{Shown(start)}' belongs to another user", "ask an operator to");
+
+    /// <summary>Whether the modes let the user see the name of a path in a listing of a folder above it.</summary>
+    internal bool MayList(string path, string start) => IsOpened(path) || ClosedAbove(path, start) is null;
+
+    /// <summary>Requires that the user may add a file or folder at a real path, or replace the one there.</summary>
+    /// <exception cref="SwarmException">Another user watches the folder, or the file is not the user's.</exception>
+    internal void RequireWritable(string path)
+    {
+        if (IsOpened(path))
+        {
+            return;
+        }
+
+        if (Array.Find(watched, folder => RefPath.IsWithin(path, folder)) is { } folder)
+        {
+            throw Refusal(
+                $"'{Shown(path)}' is in '{Shown(folder)}', which another user's trigger watches",
+                "publish elsewhere, or ask an operator to");
+        }
+
+        if (FileCalls.Stat(path, follow: false) is { IsFolder: false } there
+            && !(FileCalls.MayRead(path) && owners.Find(path, there)?.Name == user.Name))
+        {
+            throw Refusal(
+                $"'{Shown(path)}' exists, and {user} may replace only their own files",
+                "publish under another name, or ask an operator to");
+        }
+    }
+
+    private bool IsOpened(string path) => Array.Exists(opened, folder => RefPath.IsWithin(path, folder));
+
+    private void RequireOpen(string? closed)
+    {
+        if (closed is not null)
+        {
+            throw Refusal(
+                $"{user} may not read '{Shown(closed)}', whose mode closes it to others",
+                "ask an operator to run 'chmod -R o+rX' on it, or to");
+        }
+    }
+
+    private string? ClosedItself(FoundFile file) => (file.Stat.Mode & OthersRead) == 0 && !roots.Contains(file.Path)
+        ? file.Path : null;
+
+    // The highest folder above a path that others may not enter, or may not list if it is part of the listing.
+    private string? ClosedAbove(string path, string start)
+    {
+        string? closed = null;
+        for (string? folder = Path.GetDirectoryName(path);
+            folder is not null && !roots.Contains(path) && !roots.Contains(folder);
+            folder = Path.GetDirectoryName(folder))
+        {
+            int needed = RefPath.IsWithin(folder, start) ? OthersRead | OthersSearch : OthersSearch;
+            if (!_modes.TryGetValue(folder, out int mode))
+            {
+                _modes[folder] = mode = FileCalls.Stat(folder, follow: false)?.Mode ?? 0;
+            }
+
+            closed = (mode & needed) == needed ? closed : folder;
+        }
+
+        return closed;
+    }
+
+    private string Shown(string path) => Printable.Of(
+        path == roots[0] ? "." : RefPath.IsWithin(path, roots[0]) ? path[(roots[0].Length + 1)..] : path, 200);
+
+    private SwarmException Refusal(string why, string remedy) =>
+        new(ErrorCode.NotAllowed, $"{why}; {remedy} add the folder to 'data' in an 'allow' rule for {user.Name}");
+}

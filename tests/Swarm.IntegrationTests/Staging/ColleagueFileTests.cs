@@ -1,0 +1,154 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>What a sandboxed user may read and replace below an agent's root.</summary>
+public sealed class ColleagueFileTests : IAsyncLifetime
+{
+    private static readonly CampaignOwner s_ann = new("ann", [CampaignOwner.Sandboxed]);
+    private static readonly CampaignOwner s_bob = new("bob", [CampaignOwner.Sandboxed]);
+    private static readonly CampaignOwner s_trusted = new("tom", [CampaignOwner.Founders]);
+    private static readonly CampaignOwner s_operator = new("olga", [CampaignOwner.Operators]);
+
+    private readonly TestNet _net = TestNet.Create();
+    private readonly TestSite _holder;
+    private readonly TestSite _peer;
+
+    public ColleagueFileTests()
+    {
+        _net.Allow = new([new(["*"]), new(["ann"]) { Data = ["anns-group"] }]);
+        (_holder, _peer) = (_net.Add("alpha"), _net.Add("beta"));
+        foreach (string path in "open/x closed/secret-name unlisted/x mixed/x mixed/private anns-group/x".Split(' '))
+        {
+            _holder.Write(path, path);
+            SetMode(Path.GetDirectoryName(path)!, "755");
+            SetMode(path, "444");
+        }
+
+        SetMode("closed", "750");
+        SetMode("unlisted", "711");
+        SetMode("mixed/private", "640");
+        SetMode("anns-group", "700");
+        File.CreateSymbolicLink(Path.Combine(_holder.Root, "link"), "closed/secret-name");
+        File.CreateSymbolicLink(Path.Combine(_holder.Root, "closed/secret-link"), "nowhere");
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Theory]
+    [InlineData("open", null)]
+    [InlineData("unlisted/x", null)]
+    [InlineData("mixed/x", null)]
+    [InlineData("anns-group", null)]
+    [InlineData("closed", "closed")]
+    [InlineData("closed/secret-name", "closed")]
+    [InlineData("link", "closed")]
+    [InlineData("unlisted", "unlisted")]
+    [InlineData("mixed", "mixed/private")]
+    public async Task The_files_of_the_operator_are_read_as_their_modes_allow(string path, string? closed)
+    {
+        foreach (TestSite site in new[] { _holder, _peer })
+        {
+            ActivityOutcome outcome = await site.Start(Copy(s_ann, $"alpha://{path}", "got"));
+
+            Assert.Equal(closed is null ? null : ErrorCode.NotAllowed, (outcome as ActivityOutcome.Failed)?.Code);
+            Assert.Equal(closed is null, outcome is ActivityOutcome.Succeeded);
+            if (outcome is ActivityOutcome.Failed refused)
+            {
+                Assert.Contains($"user ann may not read '{closed}', whose mode", refused.Message);
+                Assert.DoesNotContain("secret-", refused.Message.Replace($"alpha://{path}", ""));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task The_rule_holds_for_absolute_paths_and_for_nobody_but_colleagues()
+    {
+        string path = Path.Combine(_holder.Root, "closed/secret-name");
+
+        Assert.Equal(ErrorCode.NotAllowed, (await _holder.Fail(Copy(s_ann, $"file://{path}", "got"))).Code);
+        Assert.Equal(ErrorCode.NotAllowed, (await _peer.Fail(Copy(s_ann, $"alpha://{path}", "got"))).Code);
+        Assert.Equal(ErrorCode.NotAllowed, (await _peer.Fail(Copy(s_bob, "alpha://anns-group", "got"))).Code);
+        await _peer.Succeed(Copy(s_trusted, $"alpha://{path}", "got"));
+    }
+
+    [Fact]
+    public async Task A_published_file_is_its_owners_whatever_the_modes_and_an_operators_is_like_any_other()
+    {
+        await _holder.Succeed(Copy(s_bob, "alpha://open/x", "alpha://open/bobs"));
+        await _holder.Succeed(Copy(s_trusted, "alpha://open/x", "alpha://open/toms"));
+        await _holder.Succeed(Copy(s_operator, "alpha://open/x", "alpha://open/olgas"));
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "alpha://closed/anns"));
+        foreach (string folder in "open/bobs open/toms open/olgas".Split(' '))
+        {
+            SetMode(folder, "755");
+            SetMode($"{folder}/x", "444");
+        }
+
+        foreach (TestSite site in new[] { _holder, _peer })
+        {
+            Assert.Contains("another user", (await site.Fail(Copy(s_ann, "alpha://open/bobs", "got"))).Message);
+            await site.Succeed(Copy(s_bob, "alpha://open/bobs", "got"));
+            await site.Succeed(Copy(s_ann, "alpha://closed/anns", "got"));
+            ActivityOutcome.Succeeded folder =
+                Assert.IsType<ActivityOutcome.Succeeded>(await site.Start(Copy(s_ann, "alpha://open", "got")));
+
+            Assert.Equal(["got/open/olgas/x", "got/open/x"], folder.Outputs.Files!.Select(file => file.Path));
+            Assert.Contains("'alpha://open' is read without 2 files of other users", folder.Warning);
+        }
+    }
+
+    [Theory]
+    [InlineData("alpha://mixed/x", "alpha://open")]
+    [InlineData("alpha://open/x", "alpha://open")]
+    [InlineData("alpha://mixed/x", "alpha://link")]
+    [InlineData("alpha://mixed/x", "alpha://bobs")]
+    public async Task A_file_of_somebody_else_is_not_replaced(string from, string to)
+    {
+        await _holder.Succeed(Copy(s_bob, "alpha://open/x", "alpha://bobs"));
+
+        ActivityOutcome.Failed refused = await _holder.Fail(Copy(s_ann, from, to));
+
+        Assert.Equal(ErrorCode.NotAllowed, refused.Code);
+        Assert.Contains("may replace only their own files", refused.Message);
+        Assert.Equal(
+            ["open/x", "mixed/x", "closed/secret-name", "open/x"],
+            "open/x mixed/x link bobs/x".Split(' ').Select(_holder.Read));
+    }
+
+    [Fact]
+    public async Task Own_files_and_those_of_an_opened_folder_are_replaced()
+    {
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "alpha://new/deep"));
+        await _holder.Succeed(Copy(s_ann, "alpha://mixed/x", "alpha://new/deep"));
+        await _holder.Succeed(Copy(s_ann, "alpha://mixed/x", "alpha://anns-group"));
+
+        Assert.Equal(("mixed/x", "mixed/x"), (_holder.Read("new/deep/x"), _holder.Read("anns-group/x")));
+    }
+
+    [RequiresTool("bwrap")]
+    public async Task A_read_only_folder_does_not_show_a_file_that_arrives_while_the_program_runs()
+    {
+        Enumerable.Range(0, 100).ToList().ForEach(i => SetMode(_holder.Write($"open/{i}", $"{i}"), "444"));
+        ActivitySpec spec = Orders.Sh("read", "grep -c ' [^ ]*/open ' /proc/self/mountinfo > n; ls open | wc -l >> n", "n")
+            with { Inputs = [ActivityInput.Of(DataRef.Parse("alpha://open")) with { IsReadOnly = true }] };
+
+        async Task<Digest> RunAsync(CampaignOwner user) =>
+            Assert.Single((await _holder.Succeed(Orders.Single(spec) with { Owner = user })).Files!).Digest;
+
+        Assert.Equal(Digest.Of("0\n101\n"u8), await RunAsync(s_ann));
+        Assert.Equal(Digest.Of("1\n101\n"u8), await RunAsync(s_operator));
+    }
+
+    // A transfer puts its input into the destination, which is a folder.
+    private static RunOrder Copy(CampaignOwner user, string from, string to) =>
+        Orders.Single(Orders.Spec("transfer", [], to).Reads(from)) with { Owner = user };
+
+    private void SetMode(string path, string octal) =>
+        File.SetUnixFileMode(Path.Combine(_holder.Root, path), (UnixFileMode)Convert.ToInt32(octal, 8));
+}
