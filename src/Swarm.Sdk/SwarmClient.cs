@@ -158,6 +158,16 @@ public sealed class SwarmClient : IDisposable
         return [.. reply.Campaigns.Select(CampaignMapper.Of)];
     }
 
+    /// <summary>The campaigns of a user that have not ended, newest first.</summary>
+    internal async Task<IReadOnlyList<CampaignSummary>> UnfinishedCampaignsAsync(
+        string owner, CancellationToken cancellationToken)
+    {
+        ListCampaignsRequest request = new() { UnfinishedOf = owner, Limit = 10_000 };
+        ListCampaignsReply reply = await _link
+            .CallAsync((c, r, o) => c.ListCampaignsAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        return [.. reply.Campaigns.Select(CampaignMapper.Of).Where(one => one.Owner == owner && !one.State.IsFinal())];
+    }
+
     /// <summary>
     /// Lists the activities of a campaign that match a filter, in the order in which they were added.
     /// </summary>
@@ -413,8 +423,14 @@ public sealed class SwarmClient : IDisposable
     {
         // No deadline: the agent may have to fetch the data first.
         LocateRequest request = new() { Reference = reference };
-        return CampaignMapper.Of(await _link.CallAsync(
-            (c, r, o) => c.LocateAsync(r, o), request, limit: null, cancellationToken).ConfigureAwait(false));
+        LocateReply reply = await _link.CallAsync(
+            (c, r, o) => c.LocateAsync(r, o), request, limit: null, cancellationToken).ConfigureAwait(false);
+        if (reply.Warning.Length > 0)
+        {
+            _link.OnNote?.Invoke($"Warning: {Printable.Of(reply.Warning, 500)}.");
+        }
+
+        return CampaignMapper.Of(reply);
     }
 
     /// <summary>Creates a handle for downloading data; nothing is transferred yet.</summary>

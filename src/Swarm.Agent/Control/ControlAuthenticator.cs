@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Trust;
 using Swarm.Agent.Security.Users;
 using Swarm.Core.Authorisation;
 using Swarm.Protocol;
@@ -16,7 +17,8 @@ namespace Swarm.Agent.Control;
 /// Authenticates control API callers: by client certificate over TCP, and by a per-call signature over the socket. If
 /// the swarm only has its founder's local CA, any process that can open the socket counts as the owner.
 /// </summary>
-internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthenticator owners, ILogger log)
+internal sealed class ControlAuthenticator(
+    CallerAuthenticator check, UserAuthenticator owners, CertificateMonitor monitor, ILogger log)
 {
     /// <summary>The status with which to reject a call; null if it is admitted.</summary>
     internal Status? Admit(HttpContext call) =>
@@ -43,6 +45,11 @@ internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthen
         return owners.IsLocal && !(claimed.IsNamed && claimed.VerificationError is null)
             ? CampaignOwner.Local : claimed;
     }
+
+    /// <summary>Ends a remote call when its user is revoked; null for a local call.</summary>
+    internal CertificateMonitor.Registration? Watch(HttpContext call, CancellationToken cancellationToken) =>
+        !call.IsLocal() && ConnectionAuthState.In(call.ConnectionItems())?.Verdict is { } caller
+            ? monitor.RegisterUntilRevoked(caller, cancellationToken) : null;
 
     /// <summary>Requires an operator. A local caller suffices for an operation that only affects this agent.</summary>
     /// <exception cref="SwarmException">The caller is not allowed.</exception>

@@ -9,6 +9,7 @@ using Swarm.Agent.Control.Health;
 using Swarm.Agent.Control.History;
 using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Rpc;
+using Swarm.Agent.Security.Trust;
 using Swarm.Core.Authorisation;
 using Swarm.Protocol.Rpc;
 using V1 = Swarm.Protocol.V1;
@@ -435,9 +436,14 @@ internal sealed class ControlService(
         ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle)
     {
         HttpContext call = context.GetHttpContext();
+        using CertificateMonitor.Registration? session = callers.Watch(call, context.CancellationToken);
         try
         {
-            return await handle(callers.Identify(call), context.CancellationToken);
+            return await handle(callers.Identify(call), session?.Token ?? context.CancellationToken);
+        }
+        catch (OperationCanceledException) when (session?.Reason is { } revoked)
+        {
+            throw ControlErrors.ToGrpc(new SwarmException(ErrorCode.NotAllowed, revoked));
         }
         catch (SwarmException refusal)
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent.EventLog;
 
@@ -18,12 +19,28 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
     /// <summary>Records an upload. Those without a campaign share a lease for each day.</summary>
     /// <returns>The sequence number of the record.</returns>
     internal Task<ulong> AddAsync(CampaignId? campaign, Digest digest, CancellationToken cancellationToken) =>
-        broker.PublishAsync(
-            _prefix + (campaign?.Text ?? $"_{DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).DayNumber}"),
-            Encoding.UTF8.GetBytes(digest.ToString()),
-            id: null,
-            BrokerConnection.ApiTimeout,
-            cancellationToken).AsTask();
+        AppendAsync(campaign, digest.ToString(), cancellationToken);
+
+    /// <summary>Records who made an upload, in a message that the readers of digests skip.</summary>
+    internal Task<ulong> AddOwnerAsync(
+        CampaignId? campaign, Digest digest, CampaignOwner user, CancellationToken cancellationToken) =>
+        AppendAsync(campaign, $"{user.Name} {digest}", cancellationToken);
+
+    /// <summary>What a user has uploaded for a campaign, or for none, as far as those leases still exist.</summary>
+    internal async Task<HashSet<Digest>> UploadsOfAsync(
+        CampaignOwner user, CampaignId? campaign, CancellationToken cancellationToken)
+    {
+        HashSet<Digest> digests = [];
+        foreach (UploadLease lease in await ListAsync(cancellationToken))
+        {
+            if (lease.Campaign is null || lease.Campaign == campaign)
+            {
+                digests.UnionWith((await ReadAsync(lease, $"{user.Name} ", cancellationToken)).Digests);
+            }
+        }
+
+        return digests;
+    }
 
     /// <summary>The leases, including those that have ended.</summary>
     internal async Task<UploadLease[]> ListAsync(CancellationToken cancellationToken) =>
@@ -35,8 +52,19 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
     ];
 
     /// <summary>The content of a lease, and whether its last upload is too long ago to count.</summary>
-    internal async Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
-        UploadLease lease, CancellationToken cancellationToken)
+    internal Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
+        UploadLease lease, CancellationToken cancellationToken) => ReadAsync(lease, "", cancellationToken);
+
+    private Task<ulong> AppendAsync(CampaignId? campaign, string record, CancellationToken cancellationToken) =>
+        broker.PublishAsync(
+            _prefix + (campaign?.Text ?? $"_{DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).DayNumber}"),
+            Encoding.UTF8.GetBytes(record),
+            id: null,
+            BrokerConnection.ApiTimeout,
+            cancellationToken).AsTask();
+
+    private async Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
+        UploadLease lease, string prefix, CancellationToken cancellationToken)
     {
         HashSet<Digest> digests = [];
         long lastMicros = 0;
@@ -46,7 +74,9 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
             // The lease may have been purged since it was listed.
             Delivery record = await broker.SendAsync(records.NextAsync, BrokerConnection.ApiTimeout, cancellationToken);
             lastMicros = record.Micros;
-            if (Digest.TryParse(Encoding.UTF8.GetString(record.Data.Span), out Digest digest))
+            string text = Encoding.UTF8.GetString(record.Data.Span);
+            if (text.StartsWith(prefix, StringComparison.Ordinal)
+                && Digest.TryParse(text[prefix.Length..], out Digest digest))
             {
                 digests.Add(digest);
             }

@@ -254,6 +254,7 @@ internal static class AgentComponents
         .AddSingleton<ActivityLogReader>()
         .AddSingleton<RemoteLogReader>()
         .AddSingleton<OutputPageReader>()
+        .AddSingleton<ContentAccess>()
         .AddSingleton<UploadReplicator>()
         .AddSingleton<SettingCheck>()
         .AddSingleton<CallerShell>()
@@ -290,6 +291,7 @@ internal static class AgentComponents
         .AddSingleton(provider => new ControlAuthenticator(
             new CallerAuthenticator(provider.Credentials(), provider.Logger<ControlService>()),
             provider.Get<UserAuthenticator>(),
+            provider.Credentials().Callers,
             provider.Logger<ControlService>()))
         .AddSingleton<ControlService>();
 

@@ -62,7 +62,8 @@ internal static class RevokeCommand
         if (!options.IsUser && spared is null
             && await MayMeanUserAsync(options.NameOrSerial, folder, swarm is not null, context, cancellationToken))
         {
-            Authority.Revoke(folder, PrincipalKind.User, options.NameOrSerial, options.Why, context.Time);
+            kind = PrincipalKind.User;
+            Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time);
             context.Terminal.Warn(
                 [$"no agent '{options.NameOrSerial}' is known, so any user of that name is revoked too"]);
         }
@@ -72,9 +73,41 @@ internal static class RevokeCommand
             .Field("revoked", "revoked", options.NameOrSerial)
             .Field("told", "notified", Cell.Of(told))
             .WithQuiet(options.NameOrSerial);
-        context.Output.Write(spared is null ? report
-            : report.Field("kept", "still trusted", Cell.Of([.. spared.Keys.Order(StringComparer.Ordinal)])));
+        if (spared is not null)
+        {
+            report.Field("kept", "still trusted", Cell.Of([.. spared.Keys.Order(StringComparer.Ordinal)]));
+        }
+
+        string? user = EnrolmentAdmin.OfAuthority(folder, context.Time).Certificates
+            .FirstOrDefault(one => one.Kind == PrincipalKind.User
+                && one.Serial.Equals(options.NameOrSerial, StringComparison.OrdinalIgnoreCase))?.Name
+            ?? (kind == PrincipalKind.User ? options.NameOrSerial : null);
+        string[]? running = user is null ? null : await FindRunningAsync(user, context, cancellationToken);
+        context.Output.Write(
+            running is null ? report : report.Field("running", "still running", Cell.Of(running)));
+        if (running is [var first, ..])
+        {
+            context.Terminal.WriteMessage(
+                $"Their running activities go on, and no others start. To end them: swarm campaign cancel {first}");
+        }
+
         return ExitCode.Done;
+    }
+
+    // Null if no agent tells.
+    private static async Task<string[]?> FindRunningAsync(
+        string user, CommandContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using SwarmClient client = context.Silent.Connect();
+            return [.. (await client.UnfinishedCampaignsAsync(user, cancellationToken)).Select(one => one.Id)];
+        }
+        catch (SwarmException)
+        {
+            context.Terminal.WriteMessage($"No agent told what {user} still runs; see 'swarm campaign list'.");
+            return null;
+        }
     }
 
     // A forgotten --user must not leave a user's access behind a report of success. A restored CA knows no users.

@@ -239,6 +239,7 @@ internal sealed class Download(SwarmClient client, string reference)
                     OnModeMask = mask => Restrict(temporary, mask),
                     LeavesHoles = true,
                     ListedAs = part.IsListed ? file.Path : null,
+                    ListedBy = reference.Contains("://", StringComparison.Ordinal) ? reference : "",
                 };
                 await fetch.RunAsync(file.Digest, cancellationToken).ConfigureAwait(false);
             }

@@ -22,6 +22,9 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     /// <summary>The file's name if a holder has just listed it, or else null.</summary>
     internal string? ListedAs { get; init; }
 
+    /// <summary>The path at an agent whose listing had the digest, which shows the right to read it.</summary>
+    internal string ListedBy { get; init; } = "";
+
     /// <summary>Writes all bytes to the destination.</summary>
     /// <param name="expected">The expected digest; null to use the one in the first response.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
@@ -75,7 +78,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     {
         if (_chunks is null)
         {
-            FetchRequest request = new() { Reference = reference, Offset = (ulong)_offset };
+            FetchRequest request = new() { Reference = reference, Offset = (ulong)_offset, ListedBy = ListedBy };
             _agent = link.CurrentIndex;
             _chunks = link.ReadAsync((c, r, o) => c.Fetch(r, o), request, cancellationToken)
                 .GetAsyncEnumerator(cancellationToken);

@@ -26,7 +26,7 @@ internal sealed class CampaignRequestHandler(
     internal async Task<V1.PlanReply> PlanAsync(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        CampaignDocument document = await submissions.ReadAsync(request, cancellationToken);
+        CampaignDocument document = await submissions.ReadAsync(request, caller, cancellationToken);
         return await CampaignPlanner.MakeAsync(
             document.Graph, caller, facts.Agent, reader, resume, cancellationToken);
     }
@@ -39,7 +39,9 @@ internal sealed class CampaignRequestHandler(
                 V1.ListCampaignsReply reply = new();
                 HeaderList all = core.Queries.Headers;
                 HeaderList wanted = request.OwnName.Length == 0 ? all : all.Named(request.OwnName).OwnedBy(caller.Name);
-                reply.Campaigns.AddRange(wanted.NewestFirst()
+                IEnumerable<CampaignHeader> found = request.UnfinishedOf.Length == 0 ? wanted.NewestFirst()
+                    : wanted.OwnedBy(request.UnfinishedOf).NewestFirst().Where(campaign => !campaign.State.IsFinal());
+                reply.Campaigns.AddRange(found
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
                     .Select(campaign => SummaryMapper.Of(campaign, core.Queries)));
                 return reply;

@@ -29,6 +29,7 @@ internal sealed class SubmissionHandler(
     TimeProvider time,
     UploadReplicator replicator,
     SettingCheck settings,
+    ContentAccess access,
     CallerShell shell)
 {
     private const int MaxProblems = 20;
@@ -38,12 +39,15 @@ internal sealed class SubmissionHandler(
 
     /// <summary>Decodes and validates a submission.</summary>
     /// <exception cref="SwarmException">It is invalid, too large, or was not uploaded.</exception>
-    internal async Task<CampaignDocument> ReadAsync(V1.SubmitRequest request, CancellationToken cancellationToken)
+    internal async Task<CampaignDocument> ReadAsync(
+        V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> bytes = request.Campaign.Memory;
         if (request.CampaignDigest is { } wire)
         {
             Digest digest = ModelCodec.Decode(wire);
+            await access.RequireAsync(caller, digest, cancellationToken);
+
             // The agent that received the upload may have failed since; fetch it from a peer or the broker.
             FetchOutcome? fetched = store.SizeOf(digest) is null
                 ? await fabric.FetchAsync(digest, 0, cancellationToken) : null;
@@ -70,7 +74,7 @@ internal sealed class SubmissionHandler(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
-        CampaignDocument document = await ReadAsync(request, cancellationToken);
+        CampaignDocument document = await ReadAsync(request, caller, cancellationToken);
         document = document with { Owner = OwnerOf(request.Proof, caller, document.Digest) };
         CampaignId id = document.Graph.Id;
         using SwarmTelemetry.Span span = SwarmTelemetry.Dispatch(id);
@@ -189,12 +193,14 @@ internal sealed class SubmissionHandler(
             },
             cancellationToken);
 
-    /// <summary>Checks that the swarm can run a campaign.</summary>
+    /// <summary>Checks that the owner may use the files of a campaign, and that the swarm can run it.</summary>
     /// <returns>The warnings about activities that must go to a linked site.</returns>
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
-    internal Task<IReadOnlyList<string>> RequireReadyAsync(
-        CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken) =>
-        reader.QueryAsync(
+    internal async Task<IReadOnlyList<string>> RequireReadyAsync(
+        CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken)
+    {
+        await access.RequireAsync(document.Owner, document.Graph, cancellationToken);
+        return await reader.QueryAsync(
             (core, _) =>
             {
                 IReadOnlyList<Member> members = core.Queries.View.Members;
@@ -217,4 +223,5 @@ internal sealed class SubmissionHandler(
                         + "start a suitable agent ('swarm agent list' shows the current ones), or change the campaign");
             },
             cancellationToken);
+    }
 }

@@ -9,6 +9,7 @@ using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
@@ -25,6 +26,7 @@ internal sealed class DataRequestHandler(
     DiskContentStore store,
     OutputPageReader outputPages,
     CopyFinder copies,
+    ContentAccess access,
     UploadReplicator replicator)
 {
     private const int MaxNamed = 10;
@@ -61,12 +63,12 @@ internal sealed class DataRequestHandler(
 
             if (known is not null)
             {
-                return await ConfirmAsync(ModelCodec.Decode(known), maxBytes, campaign, cancellationToken);
+                return await ConfirmAsync(ModelCodec.Decode(known), maxBytes, campaign, caller, cancellationToken);
             }
 
             using ContentPins.Scope use = store.BeginPinScope();
             OutputFile taken = await store.ImportFileAsync(path, use, cancellationToken);
-            return await ReceiptForAsync(taken.Digest, taken.SizeBytes, campaign, cancellationToken);
+            return await ReceiptForAsync(taken.Digest, taken.SizeBytes, campaign, caller, cancellationToken);
         }
         catch (IOException failure) when (DiskFailure.IsFull(failure))
         {
@@ -83,7 +85,14 @@ internal sealed class DataRequestHandler(
         CampaignOwner caller,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
+        // The path may have been listed at another agent, or before a restart.
+        if (request.ListedBy.Length > 0 && Digest.TryParse(request.Reference, out Digest listed)
+            && !fabric.Grants.Allows(caller, listed))
+        {
+            await LocateAsync(new V1.LocateRequest { Reference = request.ListedBy }, caller, cancellationToken);
+        }
+
+        (OutputFile file, _) = await ResolveAsync(request.Reference, caller, cancellationToken);
         await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset, verifies: true)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
         yield return new V1.FetchChunk { File = ModelCodec.Encode(file), ModeMask = content.ModeMask };
@@ -102,8 +111,9 @@ internal sealed class DataRequestHandler(
         if (Digest.TryParse(request.Reference, out _) || request.Reference.Contains("://", StringComparison.Ordinal))
         {
             // Holders are only discovered by fetching the content, which also copies it to this agent.
-            OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
+            (OutputFile file, reply.Warning) = await ResolveAsync(request.Reference, caller, cancellationToken);
             IReadOnlyList<OutputFile>? folder = await FolderAtAsync(request.Reference, file, cancellationToken);
+            access.Grant(caller, (folder ?? [file]).Select(one => one.Digest));
             reply.EmptyDirectories.AddRange(folder?.Where(one => one.IsDirectory).Select(one => one.Path) ?? []);
             foreach (OutputFile one in folder?.Where(one => !one.IsDirectory) ?? [file])
             {
@@ -122,6 +132,7 @@ internal sealed class DataRequestHandler(
         reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
         files = [.. files.Where(file => !file.IsDirectory)];
         reply.Files.AddRange(files.Select(ModelCodec.Encode));
+        access.Grant(caller, files.Select(file => file.Digest));
 
         // A producer that has lost a long manifest must find that first.
         Digest[] list = activity.Outputs is { Files: null } outputs ? [outputs.Digest] : [];
@@ -200,7 +211,7 @@ internal sealed class DataRequestHandler(
 
     // The broker may have the content although this agent has evicted it, or another agent received it.
     private async Task<V1.PutReply> ConfirmAsync(
-        Digest digest, long maxBytes, CampaignId? campaign, CancellationToken cancellationToken)
+        Digest digest, long maxBytes, CampaignId? campaign, CampaignOwner caller, CancellationToken cancellationToken)
     {
         using ContentPins.Scope use = store.BeginPinScope();
         use.Pin(digest);
@@ -210,20 +221,26 @@ internal sealed class DataRequestHandler(
         }
 
         return store.SizeOf(digest) is { } sizeBytes && sizeBytes <= maxBytes
-            ? await ReceiptForAsync(digest, sizeBytes, campaign, cancellationToken) : new V1.PutReply();
+            && await access.AllowsAsync(caller, digest, cancellationToken)
+                ? await ReceiptForAsync(digest, sizeBytes, campaign, caller, cancellationToken) : new V1.PutReply();
     }
 
     private ValueTask<V1.PutReply> ReceiptForAsync(
-        Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken) =>
+        Digest digest, long sizeBytes, CampaignId? campaign, CampaignOwner by, CancellationToken cancellationToken) =>
         eventLog.UploadRetry.RunAsync(
-            () => LeaseAndStoreAsync(digest, sizeBytes, campaign, cancellationToken), cancellationToken);
+            () => LeaseAndStoreAsync(digest, sizeBytes, campaign, by, cancellationToken), cancellationToken);
 
     // The lease comes first, so that a garbage collection that does not see it has already hidden the broker's copy.
     private async Task<V1.PutReply> LeaseAndStoreAsync(
-        Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken)
+        Digest digest, long sizeBytes, CampaignId? campaign, CampaignOwner by, CancellationToken cancellationToken)
     {
         await BrokerErrors.ExplainAsync(
-            $"content {digest.Short} cannot be stored", eventLog.Leases.AddAsync(campaign, digest, cancellationToken));
+            $"content {digest.Short} cannot be stored",
+            Task.WhenAll(
+                eventLog.Leases.AddAsync(campaign, digest, cancellationToken),
+                by.IsConfined
+                    ? eventLog.Leases.AddOwnerAsync(campaign, digest, by, cancellationToken) : Task.FromResult(0UL)));
+        access.Grant(by, [digest]);
         return new V1.PutReply
         {
             Digest = ModelCodec.Encode(digest),
@@ -248,12 +265,13 @@ internal sealed class DataRequestHandler(
     }
 
     // A digest, AGENT://path, or CAMPAIGN/ACTIVITY/path; what is not here is fetched and verified first.
-    private async Task<OutputFile> ResolveAsync(
+    private async Task<(OutputFile File, string Warning)> ResolveAsync(
         string reference, CampaignOwner caller, CancellationToken cancellationToken)
     {
         if (Digest.TryParse(reference, out Digest digest))
         {
-            return await EnsureLocalAsync(new OutputFile(digest.Short, 0, digest, false), reference, cancellationToken);
+            await access.RequireAsync(caller, digest, cancellationToken);
+            return (await EnsureLocalAsync(new(digest.Short, 0, digest, false), reference, cancellationToken), "");
         }
 
         if (reference.Contains("://", StringComparison.Ordinal))
@@ -267,8 +285,9 @@ internal sealed class DataRequestHandler(
 
             if (at.Place.Site is not null)
             {
-                return await ImportAsync(at, caller, cancellationToken);
+                return (await ImportAsync(at, caller, cancellationToken), "");
             }
+
             await RequireReadableAsync(at, caller, cancellationToken);
             FetchOutcome found = await fabric.FetchAsync(at, caller, [], cancellationToken);
             if (!found.Succeeded)
@@ -281,13 +300,14 @@ internal sealed class DataRequestHandler(
 
             return at.WhyNot(found.Digest) is { } why
                 ? throw new SwarmException(ErrorCode.ChecksumMismatch, why)
-                : new OutputFile(at.BaseName, store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false);
+                : (new OutputFile(at.BaseName, store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false),
+                    found.OmittedFiles > 0 ? ReadableFiles.DescribeOmitted(at, found.OmittedFiles) : "");
         }
 
         (_, _, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
         files = [.. files.Where(file => !file.IsDirectory)];
         return files.Count == 1
-            ? await EnsureLocalAsync(files[0], reference, cancellationToken)
+            ? (await EnsureLocalAsync(files[0], reference, cancellationToken), "")
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 files.Count == 0 ? $"'{Printable.Of(reference)}' is an empty folder; fetch it with 'swarm data get'"

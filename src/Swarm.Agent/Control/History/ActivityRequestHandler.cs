@@ -20,6 +20,7 @@ internal sealed class ActivityRequestHandler(
     DiskContentStore store,
     ActivityLogReader logs,
     OutputPageReader outputPages,
+    ContentAccess access,
     TimeProvider time,
     RemoteLogReader remote,
     SiteContent sites)
@@ -61,9 +62,9 @@ internal sealed class ActivityRequestHandler(
                 if (CampaignAccess.Has(caller, campaign))
                 {
                     reply.Reasons.AddRange(DescribeReuse(campaign.Graph, index));
+                    reply.Reasons.AddRange(DescribeQuarantined(campaign, index));
                 }
 
-                reply.Reasons.AddRange(DescribeQuarantined(campaign, index));
                 reply.Candidates.AddRange(
                     core.Queries.EstimateCandidates(campaign.Graph, index, campaign.Owner, facts.Agent, now)
                         .Select(SummaryMapper.Of));
@@ -82,7 +83,7 @@ internal sealed class ActivityRequestHandler(
 
     internal IAsyncEnumerable<V1.AttemptPage> ReadAttemptAsync(
         V1.AttemptRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
-        new AttemptReader(facts.Agent, reader, watch, store.Folders, outputPages)
+        new AttemptReader(facts.Agent, reader, watch, store.Folders, outputPages, access)
             .ReadAsync(request, caller, cancellationToken);
 
     private IEnumerable<string> DescribeReuse(CampaignGraph graph, int index)

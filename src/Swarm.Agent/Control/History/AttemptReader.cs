@@ -20,7 +20,12 @@ namespace Swarm.Agent.Control.History;
 /// prepares real attempts. No input is fetched.
 /// </summary>
 internal sealed class AttemptReader(
-    AgentId self, ICoreReader reader, CampaignWatch watch, AgentFolders folders, OutputPageReader outputs)
+    AgentId self,
+    ICoreReader reader,
+    CampaignWatch watch,
+    AgentFolders folders,
+    OutputPageReader outputs,
+    ContentAccess access)
 {
     private const int PageBytes = 1 << 20;
     private const int FilesPerPart = 200;
@@ -44,6 +49,7 @@ internal sealed class AttemptReader(
             inputs.Add(await ListAsync(input, found, cancellationToken));
         }
 
+        access.Grant(caller, inputs.SelectMany(input => input.Files).Select(file => file.Digest!.Value));
         yield return new V1.AttemptPage { Setup = SetupOf(workspace, found, inputs) };
 
         // As in a real workspace, no file is older than one that it was made from.

@@ -21,9 +21,15 @@ internal sealed class CertificateMonitor(TrustStore trust)
     internal static LogLevel LevelOf(string reason) =>
         reason.EndsWith(Outlived, StringComparison.Ordinal) ? LogLevel.Information : LogLevel.Warning;
 
-    internal Registration Register(CertificateVerdict verdict, CancellationToken cancellationToken)
+    internal Registration Register(CertificateVerdict verdict, CancellationToken cancellationToken) =>
+        Add(new(this, verdict, cancellationToken));
+
+    /// <summary>The same for a session that only a revocation ends, because its caller could not begin another.</summary>
+    internal Registration RegisterUntilRevoked(CertificateVerdict verdict, CancellationToken cancellationToken) =>
+        Add(new(this, verdict, cancellationToken) { OutlivesExpiry = true });
+
+    private Registration Add(Registration watched)
     {
-        Registration watched = new(this, verdict, cancellationToken);
         lock (_gate)
         {
             _watched.Add(watched);
@@ -43,7 +49,8 @@ internal sealed class CertificateMonitor(TrustStore trust)
 
         foreach (Registration one in all)
         {
-            if (one.Reason is null && trust.GetRejectionReason(one.Verdict) is not null)
+            if (one.Reason is null && (one.OutlivesExpiry
+                ? trust.GetRevocationReason(one.Verdict) : trust.GetRejectionReason(one.Verdict)) is not null)
             {
                 one.Cancel(trust.GetRevocationReason(one.Verdict)
                     ?? $"the certificate with which {one.Verdict.Who} {Outlived}");
@@ -67,6 +74,8 @@ internal sealed class CertificateMonitor(TrustStore trust)
         }
 
         internal CertificateVerdict Verdict { get; }
+
+        internal bool OutlivesExpiry { get; init; }
 
         /// <summary>Canceled when the session must end.</summary>
         internal CancellationToken Token { get; }
