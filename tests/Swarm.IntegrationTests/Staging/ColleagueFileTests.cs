@@ -98,7 +98,7 @@ public sealed class ColleagueFileTests : IAsyncLifetime
             ActivityOutcome.Succeeded folder =
                 Assert.IsType<ActivityOutcome.Succeeded>(await site.Start(Copy(s_ann, "alpha://open", "got")));
 
-            Assert.Equal(["got/open/olgas/x", "got/open/x"], folder.Outputs.Files!.Select(file => file.Path));
+            Assert.Equal(["got/olgas/x", "got/x"], folder.Outputs.Files!.Select(file => file.Path));
             Assert.Contains("'alpha://open' is read without 2 files of other users", folder.Warning);
         }
     }
