@@ -171,6 +171,7 @@ internal sealed record Feature(string Name, string Description)
         },
         new("restart", "'swarm agent restart'") { IsUsedByRequest = request => request is V1.RestartRequest },
         new("debugging", "'swarm activity debug'") { IsUsedByRequest = request => request is V1.AttemptRequest },
+        new("leftovers", "fetching leftovers") { IsUsedByRequest = request => request is V1.LeftoversRequest },
         new("lost-submissions", "'swarm pool lost'") { IsUsedByRequest = request => request is V1.LostRequest },
         new("health", "'swarm status'"),
         new("retention", "pins, the retention and deleting campaigns by filters")

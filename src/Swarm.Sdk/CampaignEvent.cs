@@ -34,8 +34,11 @@ public sealed record CampaignEvent(
             : Agent.Length > 0 ? $"{State} on {Agent}{(Node is null ? "" : $"/{Node}")}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";
+
+        // The summary warns of leftovers, once for each step.
+        bool isSummarized = State == ActivityState.Completed && Leftovers.IsWarning(Message.Split('\n', 2)[0]);
         string why = Cost.IsReused ? " (reused)"
-            : Message.Length == 0 || (State.IsOpen() && Node is not null) ? ""
+            : Message.Length == 0 || isSummarized || (State.IsOpen() && Node is not null) ? ""
             : $": {Printable.Of(Headline(Message), 400)}";
         return $"{Time.ToLocalTime():HH:mm:ss} {who} {what}{which}{why}";
     }

@@ -98,6 +98,35 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task Leftovers_reach_their_owner_and_operators_through_another_agent_and_nobody_else()
+    {
+        await FoundAsync();
+        await StartAsync("b", "allow: [{ owners: ['@lab'] }]");
+        await _swarm.WaitForViewAsync("a", "a", "b");
+        Home.File("c.cs", """
+            var c = new Swarm.Sdk.Campaign("left");
+            c.Step("one").Bash($"echo $SWARM_AGENT > made.txt");
+            await c.DispatchAsync();
+            """);
+        CommandResult run = await AsAsync("ann", "campaign", "run", "c.cs", "--id", "left", "--agent", "a");
+        string[] fetch = LeftoverTests.PrintedCommandOf(run.AssertSuccess());
+
+        (await AsAsync("bob", fetch)).AssertRefused(NotAllowed, "belongs to user ann");
+        Assert.DoesNotContain("made.txt", (await AsAsync("bob", "campaign", "show", "left", "--agent", "a")).Output);
+        Assert.False(Path.Exists(Home.File("leftovers")));
+        foreach (string user in (string[])["ann", "olga"])
+        {
+            (await AsAsync(user, fetch)).AssertSuccess();
+            Assert.Equal("b\n", File.ReadAllText(Home.File("leftovers/left/one/made.txt")));
+            Directory.Delete(Home.File("leftovers"), recursive: true);
+        }
+
+        Directory.Delete(Path.Combine(_swarm["b"].StateFolder, "data/.swarm/leftovers"), recursive: true);
+        (await AsAsync("ann", fetch)).AssertRefused(NotFound, "leftovers of 'one' are missing: agent b has deleted");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Another_user_cannot_read_an_output_by_its_published_path()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");

@@ -72,7 +72,7 @@ public sealed class FunctionMeaningTests
             """, "--local");
 
         Assert.All(
-            ["4 failed", "captured 'sums'", "captured 'log'", "written 'table.csv'", "'S.Scale' has another value"],
+            ["3 failed", "captured 'sums'", "captured 'log'", "outputs: 'table.csv'", "'S.Scale' has another value"],
             text => Assert.Contains(text, result.Output));
         Assert.All(["as a string", "reads the variable SCALE"], text => Assert.Contains(text, result.Error));
     }

@@ -17,6 +17,7 @@ public sealed class FunctionPlaceTests(TestPrograms programs, ITestOutputHelper 
         var copies = c.Step("copy").Map([1], n => large.Select(x => x + n).ToArray()).Configure(a => a PLACE);
         var sum = c.Step("sum").Call(all => all[0].Sum(), copies).Configure(a => a PLACE);
         var broken = c.Step("broken").Call(() => int.Parse("x")).Configure(a => a PLACE);
+        c.Step("train").Call(() => File.WriteAllText("weights.bin", new string('w', large.Length * 100))) PLACE;
         await c.DispatchAsync();
         Console.WriteLine($"= {await sum}");
         await broken;
@@ -63,7 +64,9 @@ public sealed class FunctionPlaceTests(TestPrograms programs, ITestOutputHelper 
         await using TestSwarm lab = TestSwarm.Empty(programs, output), centre = TestSwarm.Empty(programs, output);
         await Task.WhenAll(lab.FoundSiteAsync("instrument"), centre.FoundSiteAsync("hpc"));
         await lab.LinkAsync(centre, "centre");
-        await CheckPlaceAsync(lab.Home, ".On(\"site:centre\")");
+        CommandResult result = await CheckValuesAsync(lab.Home, ".On(\"site:centre\")");
+        Assert.Contains("They were deleted", result.Output);
+        Assert.DoesNotContain("--leftovers", result.Output);
     }
 
     [RequiresTool("nats-server", "apptainer", AsOrdinaryUser = true)]
@@ -103,11 +106,17 @@ public sealed class FunctionPlaceTests(TestPrograms programs, ITestOutputHelper 
         Assert.Equal(["sum 25 scope", "sum 5 scope"], swarm.Executions().Order(StringComparer.Ordinal));
     }
 
-    private static async Task CheckPlaceAsync(TestHome home, string setting, params string[] flags)
+    private static async Task CheckPlaceAsync(TestHome home, string setting, params string[] flags) => Assert.Equal(
+        new() { ["train/weights.bin"] = new string('w', 500_000) },
+        await LeftoverTests.FetchAsPrintedAsync(home, await CheckValuesAsync(home, setting, flags)));
+
+    private static async Task<CommandResult> CheckValuesAsync(TestHome home, string setting, params string[] flags)
     {
         CommandResult result = await RunAsync(home, Placed.Replace(" PLACE", setting), flags);
 
         Assert.Contains("System.FormatException in c.cs:6: ", result.Error);
         Assert.Equal(["= 5000"], LinesOf(result));
+        Assert.Contains("it left files that are not outputs: 'weights.bin'.", result.Output);
+        return result;
     }
 }

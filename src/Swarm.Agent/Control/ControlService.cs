@@ -22,6 +22,7 @@ namespace Swarm.Agent.Control;
 internal sealed class ControlService(
     CampaignRequestHandler campaigns,
     ActivityRequestHandler activities,
+    LeftoverRequestHandler leftovers,
     DataRequestHandler data,
     AgentRequestHandler agents,
     SwarmHealth health,
@@ -197,6 +198,14 @@ internal sealed class ControlService(
             new(request.Campaign, id => request.Campaign = id),
             responseStream,
             (caller, token) => activities.ReadAttemptAsync(request, caller, token));
+
+    public override Task ReadLeftovers(
+        V1.LeftoversRequest request, IServerStreamWriter<V1.LeftoverChunk> responseStream, ServerCallContext context) =>
+        StreamAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            responseStream,
+            (caller, token) => leftovers.ReadAsync(request, caller, token));
 
     public override Task ReadProvenance(
         V1.ProvenanceRequest request,

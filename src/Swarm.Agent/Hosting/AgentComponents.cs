@@ -262,6 +262,7 @@ internal static class AgentComponents
         .AddSingleton<ResumePlanner>()
         .AddSingleton<CampaignRequestHandler>()
         .AddSingleton<ActivityRequestHandler>()
+        .AddSingleton<LeftoverRequestHandler>()
         .AddSingleton<ActivityListing>()
         .AddSingleton<ApprovalRequestHandler>()
         .AddSingleton<DataRequestHandler>()
@@ -375,6 +376,7 @@ internal static class AgentComponents
             ServeLost = provider.Get<LostRequestHandler>().ServeAsync,
             Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
+            OpenLeftovers = provider.Get<LeftoverRequestHandler>().ReadHereAsync,
         };
         return new PeerService(
             provider.Get<PeerIdentity>(), handlers, provider.Get<RouteTable>(), provider.Logger<PeerService>(),

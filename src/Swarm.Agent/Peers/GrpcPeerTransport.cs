@@ -266,6 +266,24 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         }
     }
 
+    /// <summary>Streams the files that an attempt has left, from the agent that ran it.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable.</exception>
+    internal async IAsyncEnumerable<LeftoverChunk> LeftoversAsync(
+        AgentId peer,
+        string endpoint,
+        PeerLogQuery query,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        await foreach (LeftoverChunk chunk in PeerCalls.ReadAsync(
+            lease.Connection,
+            client => client.Leftovers(PeerLogs.Write(query), cancellationToken: cancellationToken),
+            cancellationToken))
+        {
+            yield return chunk;
+        }
+    }
+
     /// <summary>Asks a peer for the bids that it had as the proposer of an attempt.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task<BidsReply> BidsAsync(

@@ -123,6 +123,12 @@ internal sealed class PeerService : Peer.PeerBase
         PeerLogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
         responseStream.WriteAllAsync(LogsAsync(request, context), context.CancellationToken);
 
+    public override Task Leftovers(
+        PeerLogsRequest request, IServerStreamWriter<LeftoverChunk> responseStream, ServerCallContext context) =>
+        responseStream.WriteAllAsync(
+            _handlers.OpenLeftovers(ParseOrRefuse(() => PeerLogs.Read(request)), context.CancellationToken),
+            context.CancellationToken);
+
     public override Task<BidsReply> Bids(BidsRequest request, ServerCallContext context) =>
         _handlers.ReadBids(request, context.CancellationToken);
 

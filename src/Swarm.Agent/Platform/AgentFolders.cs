@@ -67,6 +67,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The attempts' workspaces.</summary>
     internal string Runs => field ??= Path.Combine(Own, "runs");
 
+    /// <summary>The files that successful attempts have left, with a folder for each campaign.</summary>
+    internal string Leftovers => Path.Combine(Own, "leftovers");
+
     /// <summary>Unpacked container images, by digest.</summary>
     internal string Images => Path.Combine(Own, "images");
 
@@ -122,6 +125,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The workspaces of all attempts.</summary>
     internal IEnumerable<string> Workspaces => FoldersIn(Runs).SelectMany(FoldersIn);
 
+    /// <summary>The folders in <see cref="Leftovers"/> of all attempts.</summary>
+    internal IEnumerable<string> LeftoverFolders => FoldersIn(Leftovers).SelectMany(FoldersIn);
+
     /// <summary>The campaigns that have a folder in a parent.</summary>
     internal static IEnumerable<CampaignId> CampaignsIn(string parent) => FoldersIn(parent)
         .Select(path => CampaignId.TryParse(Path.GetFileName(path), out CampaignId id) ? id : default)
@@ -135,6 +141,10 @@ internal sealed class AgentFolders(string root)
     /// <summary>An attempt's workspace.</summary>
     internal string Run(ActivityId activity, Attempt attempt) =>
         Path.Combine(Runs, activity.Campaign.Text, $"{activity.Index}.{attempt.Number}");
+
+    /// <summary>The folder with what an attempt has left.</summary>
+    internal string LeftoversOf(ActivityId activity, Attempt attempt) =>
+        Path.Combine(Leftovers, activity.Campaign.Text, $"{activity.Index}.{attempt.Number}");
 
     /// <summary>The attempt whose workspace a folder is; null if it is none.</summary>
     internal static (ActivityId Activity, Attempt Attempt)? AttemptOf(string folder)

@@ -34,6 +34,8 @@ internal sealed class StagingServices(
     internal OutputPublisher Publisher { get; } =
         new(fabric.Store, new PublicationRights(fabric.Access, fabric.Guard, fabric.Owners));
 
+    internal LeftoverStore Leftovers { get; } = new(fabric.Folders, time);
+
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
     internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, time);
 }

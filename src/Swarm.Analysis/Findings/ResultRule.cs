@@ -42,8 +42,13 @@ internal static class ResultRule
 
     private static IEnumerable<Finding> FindWarnings(AnalysisScope scope) => scope.Trace.Activities
         .Where(one => one is { State: ActivityState.Completed, Message.Length: > 0 })
-        .GroupBy(one => one.Message).OrderByDescending(same => same.Count()).Take(MaxFindings)
+        .GroupBy(KindOfWarning).OrderByDescending(same => same.Count()).Take(MaxFindings)
         .Select(same => Describe(scope, [.. same]));
+
+    // The leftovers of a step are one finding, whatever their names.
+    private static string KindOfWarning(TracedActivity activity) => string.Join(
+        '\n',
+        activity.Message.Split('\n').Select(line => Leftovers.IsWarning(line) ? activity.Definition.Kind.Name : line));
 
     private static Finding Describe(AnalysisScope scope, TracedActivity[] warned)
     {
@@ -55,7 +60,12 @@ internal static class ResultRule
             Details = lines[1..],
             Activities = indexes,
             Micros = warned[0].SinceMicros,
-            NextSteps = [scope.ActivityStep("See its command and outputs", "show", warned[0])],
+            NextSteps =
+            [
+                .. warned.Where(one => Leftovers.AreKept(one.Message)).Take(1)
+                    .Select(_ => scope.Step("Fetch those files", Leftovers.FetchArguments(scope.Trace.Id))),
+                scope.ActivityStep("See its command and outputs", "show", warned[0]),
+            ],
         };
     }
 }

@@ -30,11 +30,11 @@ internal static class ShowCommand
         using SwarmClient client = context.Connect();
         ActivityReport report = await client.ShowActivityAsync(
             options.Activity.Campaign, options.Activity.Activity, cancellationToken);
-        context.Output.Write(ReportOf(report));
+        context.Output.Write(ReportOf(report, Leftovers.FetchLine(options.Activity.Campaign) + context.AgentFlag));
         return ExitCode.Done;
     }
 
-    private static Report ReportOf(ActivityReport report)
+    private static Report ReportOf(ActivityReport report, string fetchLine)
     {
         ActivitySummary summary = report.Summary;
         return new Report()
@@ -67,6 +67,7 @@ internal static class ShowCommand
             .Lines(
                 "message", summary.State == ActivityState.Completed ? "warning" : "message",
                 CampaignReports.LinesOf(summary.Message), Tone.Bad)
+            .Lines("", "", Leftovers.AreKept(summary.Message) ? [fetchLine] : [])
             .Table("history", "history", History(report.History))
             .WithQuiet(summary.State.ToString());
     }

@@ -68,7 +68,9 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
 
         new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
         overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
-        overview.Lines("", "warnings", [.. report.Warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
+        IEnumerable<string> warnings =
+            report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);
+        overview.Lines("", "warnings", [.. warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
         overview.Lines("", "outputs", SuggestsFetch ? Outputs(report, places) : []);
         if (report.Published.Any(places.IsLost))

@@ -95,6 +95,7 @@ internal sealed class PeerNode : IAsyncDisposable
             KeepCopies = (_, _) => throw new NotSupportedException(),
             StoreReplica = (_, _, _) => ValueTask.CompletedTask,
             OpenLogs = (_, _) => null,
+            OpenLeftovers = (_, _) => throw new NotSupportedException(),
             AdmitAsync = (_, _) => Task.CompletedTask,
             ReadBids = (_, _) => throw new NotSupportedException(),
             CheckHealth = _ => throw new NotSupportedException(),

@@ -72,15 +72,30 @@ internal static class SummaryMapper
         return summary;
     }
 
-    /// <summary>One line for each different warning, the most frequent first.</summary>
-    internal static IEnumerable<string> WarningsOf(CampaignGraph graph, CampaignWatch watch) =>
-        watch.WarningsOf(graph.Id).GroupBy(change => change.Message, change => change.Activity)
-            .OrderByDescending(same => same.Count())
-            .SelectMany(same => same.Key.Split('\n').Select(
-                warning => $"'{Printable.Of(graph.Activities[same.First()].Name, 60)}'"
+    /// <summary>
+    /// One line for each different warning, the most frequent first. The leftovers of a step have one line, whatever
+    /// their names, and come last with the command that fetches them.
+    /// </summary>
+    internal static IEnumerable<string> WarningsOf(CampaignGraph graph, CampaignWatch watch)
+    {
+        IReadOnlyList<CampaignChange> warned = watch.WarningsOf(graph.Id);
+        ILookup<bool, (ActivitySpec Activity, string Line)> lines = warned.OrderBy(change => change.Activity)
+            .SelectMany(change => change.Message.Split('\n').Select(line => (graph.Activities[change.Activity], line)))
+            .ToLookup(one => Leftovers.IsWarning(one.line));
+        return
+        [
+            .. Describe(lines[false].GroupBy(one => one.Line)),
+            .. Describe(lines[true].GroupBy(one => one.Activity.Step ?? one.Line)),
+            .. warned.Where(change => Leftovers.AreKept(change.Message)).Take(1)
+                .Select(_ => Leftovers.FetchLine(graph.Id.Text)),
+        ];
+
+        static IEnumerable<string> Describe(IEnumerable<IEnumerable<(ActivitySpec Activity, string Line)>> groups) =>
+            groups.OrderByDescending(same => same.Count()).Take(MaxWarnings).Select(
+                same => $"'{Printable.Of(same.First().Activity.Name, 60)}'"
                     + (same.Count() > 1 ? $" and {same.Count() - 1} more: " : ": ")
-                    + Printable.Of(warning, MaxWarningLength)))
-            .Take(MaxWarnings);
+                    + Printable.Of(same.First().Line, MaxWarningLength));
+    }
 
     internal static V1.CampaignWait Of(Stall stall) =>
         new() { Activity = stall.Name, Count = stall.Count, Reason = stall.Reason, Remedy = stall.Remedy };

@@ -45,7 +45,7 @@ internal sealed class DeletedCampaigns(
     private string[] Parents =>
     [
         Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs, Folders.Published, Folders.Copies,
-        Folders.InputVersions,
+        Folders.InputVersions, Folders.Leftovers,
     ];
 
     /// <summary>Starts to remove a campaign that the log has just deleted.</summary>

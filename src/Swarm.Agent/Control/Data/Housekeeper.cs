@@ -18,6 +18,7 @@ internal sealed class Housekeeper(
     RetentionHold hold,
     DiskContentStore store,
     DataFabric fabric,
+    StagingServices staging,
     DeletedCampaigns deleted,
     GarbageCollector collector,
     TimeProvider time,
@@ -61,6 +62,7 @@ internal sealed class Housekeeper(
     /// <summary>Does what is due now.</summary>
     internal async Task SweepAsync(CancellationToken cancellationToken)
     {
+        staging.Leftovers.Sweep();
         while (await reader.QueryAsync((core, _) => IsRetentionDue(core), cancellationToken)
             && !await hold.IsActiveAsync(cancellationToken)
             && await log.WriteAsync(new LogEntry.RetentionDue(), s_period, cancellationToken) is WriteOutcome.Applied)

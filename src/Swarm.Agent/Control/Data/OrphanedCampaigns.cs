@@ -20,7 +20,7 @@ internal sealed class OrphanedCampaigns(ICoreReader reader, DiskContentStore sto
 
     private string Outputs => Path.Combine(Folders.Root, RefPath.Campaigns);
 
-    private string[] Records => [Folders.Published, Folders.AllLogs, Folders.InputVersions];
+    private string[] Records => [Folders.Published, Folders.AllLogs, Folders.InputVersions, Folders.Leftovers];
 
     /// <summary>Moves an orphan's files aside when a new campaign takes its id, so that the two do not mix.</summary>
     public void OnEvent(AgentEvent agentEvent)

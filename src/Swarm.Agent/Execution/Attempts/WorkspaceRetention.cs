@@ -72,6 +72,7 @@ internal sealed class WorkspaceRetention
         {
             // On a full disk, running work takes priority over debugging.
             DropAllBut(0);
+            attempt.Services.Staging.Leftovers.Clear();
             attempt.Services.Fabric.Store.Shared.RemoveUnused(TimeSpan.Zero);
         }
 

@@ -72,7 +72,10 @@ internal sealed class CollectStage(AttemptScope attempt)
             : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
                 + "versions; --resume runs it again";
         string[] warnings =
-            [ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings];
+        [
+            ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings,
+            LeftoverKeeper.Keep(attempt, ran.Staged, files),
+        ];
         return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }
 

@@ -46,6 +46,13 @@ internal sealed record PeerHandlers
     /// <summary>Streams a task's output; null if it did not run here or the output is no longer stored.</summary>
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }
 
+    /// <summary>Streams the files that an attempt has left here.</summary>
+    internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<V1.LeftoverChunk>> OpenLeftovers
+    {
+        get;
+        init;
+    }
+
     /// <summary>Returns the bids that this agent had as the proposer of an attempt.</summary>
     internal required Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; }
 

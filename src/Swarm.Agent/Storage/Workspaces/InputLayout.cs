@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Workspaces;
 
@@ -6,8 +8,11 @@ namespace Swarm.Agent.Storage.Workspaces;
 internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount> mounts)
 {
     private const string InputsFile = "inputs.json";
+    private const string VersionsFile = "input-versions.json";
+    private const string Filled = "filled";
 
     private HashSet<string>? _inputs;
+    private Dictionary<string, string>? _versions;
 
     internal Workspace Workspace => workspace;
 
@@ -18,12 +23,24 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
     internal static InputLayout Record(Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths)
     {
         HashSet<string> inputs = new(paths, StringComparer.Ordinal);
-        if (workspace.Order.Spec is { OutputPatterns.Count: > 0 } or { OutputDirectory: not null })
+        ActivitySpec spec = workspace.Order.Spec;
+        if (spec is { OutputPatterns.Count: > 0 } or { OutputDirectory: not null }
+            || (spec.Plugin is not ("shell" or FunctionCalls.Plugin) && Leftovers.MatterFor(spec)))
         {
-            // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
+            // Inputs are no matches and no leftovers, also when a restarted agent collects the outputs of a batch job.
             File.WriteAllBytes(
                 Path.Combine(workspace.Root, InputsFile),
                 JsonSerializer.SerializeToUtf8Bytes(inputs, WorkspaceJson.Default.HashSetString));
+        }
+
+        if (EngineProjects.IsProject(spec))
+        {
+            File.WriteAllBytes(
+                Path.Combine(workspace.Root, VersionsFile),
+                JsonSerializer.SerializeToUtf8Bytes(
+                    inputs.Select(path => (path, Version: VersionOf(workspace.PathOf(path))))
+                        .Where(one => one.Version != Filled).ToDictionary(),
+                    WorkspaceJson.Default.DictionaryStringString));
         }
 
         return new InputLayout(workspace, mounts) { _inputs = inputs };
@@ -34,8 +51,15 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         new(workspace, mounts) { _inputs = paths.ToHashSet() is { Count: > 0 } known ? known : null };
 
     /// <summary>Whether an absolute path is that of an input file, as this or an earlier process recorded.</summary>
-    internal bool IsInput(string path) =>
-        (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(workspace.WorkingDir, path));
+    /// <remarks>A project may hold the outputs of an earlier run. Those that its engine replaces are none.</remarks>
+    internal bool IsInput(string path)
+    {
+        string name = Path.GetRelativePath(workspace.WorkingDir, path);
+        return EngineProjects.IsProject(workspace.Order.Spec)
+            ? (_versions ??= Read(VersionsFile, WorkspaceJson.Default.DictionaryStringString) ?? [])
+                .TryGetValue(name, out string? staged) && staged == VersionOf(path)
+            : (_inputs ??= Read(InputsFile, WorkspaceJson.Default.HashSetString) ?? []).Contains(name);
+    }
 
     /// <summary>Whether an absolute path lies in a mount.</summary>
     internal bool IsMounted(string path) => mounts.Any(mount => RefPath.IsWithin(path, mount.Target));
@@ -45,13 +69,21 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         && mounts.FirstOrDefault(mount => RefPath.IsWithin(full, mount.Target)) is { } mounted
             ? mounted.Source + full[mounted.Target.Length..] : full;
 
-    private HashSet<string> ReadInputs()
+    // The change time is left out, because a new hard link changes it.
+    private static string VersionOf(string path) => FileCalls.Stat(path, follow: false) switch
     {
-        string path = Path.Combine(workspace.Root, InputsFile);
+        { IsFolder: true } => Directory.EnumerateFileSystemEntries(path).Any() ? Filled : "empty",
+        { } file => $"{file.Inode} {file.SizeBytes} {file.WrittenNanos}",
+        null => "",
+    };
+
+    private T? Read<T>(string file, JsonTypeInfo<T> type)
+        where T : class
+    {
+        string path = Path.Combine(workspace.Root, file);
         try
         {
-            return File.Exists(path)
-                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), WorkspaceJson.Default.HashSetString) ?? [] : [];
+            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), type) : null;
         }
         catch (JsonException damaged)
         {

@@ -104,4 +104,5 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
 
 [JsonSerializable(typeof(IReadOnlyList<PublishItem>))]
 [JsonSerializable(typeof(HashSet<string>))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
 internal sealed partial class WorkspaceJson : JsonSerializerContext;

@@ -54,6 +54,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
 
     private void Plan(Collect order)
     {
+        HashSet<string> leftovers = order is { IsLast: true, HasSucceeded: true } ? ChooseLeftovers(order) : [];
         _found = List();
         Func<string, bool> isWanted = Wanted(order, _found);
         if (order.HasSucceeded)
@@ -72,11 +73,53 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
         int extra = order.IsLast ? MaxExtraFiles : 0;
         foreach ((string path, FileStat facts) in _found.Where(one => HasChanged(one.Path, one.Facts, order.IsLast)))
         {
-            if (!facts.IsFile || isWanted(path) || (facts.SizeBytes <= SmallFile.MaxBytes && extra-- > 0))
+            if (!facts.IsFile || isWanted(path) || leftovers.Contains(path)
+                || (facts.SizeBytes <= SmallFile.MaxBytes && extra-- > 0))
             {
                 _plan.Add((path, facts));
             }
         }
+    }
+
+    // The agent keeps them and warns of them. Those that are too large get there only by name.
+    private HashSet<string> ChooseLeftovers(Collect order)
+    {
+        if (!Leftovers.MatterFor(Spec))
+        {
+            return [];
+        }
+
+        LeftoverFinder finder = new(workspace);
+        Func<string, bool> isOutput = Wanted(order, []);
+        HashSet<string> chosen = [workspace.PathOf(Leftovers.DroppedList)];
+        List<string> dropped = [];
+        long totalBytes = 0;
+        try
+        {
+            foreach ((string path, long sizeBytes) in finder
+                .Find(path => isOutput(path) || known.GetValueOrDefault(path) != default).OrderBy(one => one.SizeBytes))
+            {
+                if ((totalBytes += sizeBytes) <= order.LeftoverBytes && RefPath.IsPlain(NameOf(path)))
+                {
+                    chosen.Add(path);
+                }
+                else
+                {
+                    dropped.Add(Printable.Of(finder.NameOf(path)));
+                }
+            }
+
+            if (dropped.Count > 0)
+            {
+                finder.WriteDropped(finder.ReadDropped().Union(dropped));
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Leftovers never fail an attempt.
+        }
+
+        return chosen;
     }
 
     private (string, FileStat)[] List() => [.. workspace.WorkFolders.SelectMany(top => TreeSender.Walk(top).Skip(1))];

@@ -13,6 +13,10 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
     // A log that was cut ends with a line that says so.
     private const int LogNoteBytes = 256;
 
+    // Leftovers may be only scratch files, which must neither hold a result up for long nor fill the disk.
+    private const long MaxLeftoverBytes = 10L << 30;
+    private const int LeftoverDiskParts = 10;
+
     private TreeWriter? _tree;
     private IncomingFile? _file;
     private bool _isSkipping;
@@ -28,6 +32,10 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
 
     /// <summary>Whether a file is incomplete.</summary>
     internal bool IsInFile => _file is not null;
+
+    /// <summary>How many bytes of <see cref="Leftovers"/> the worker may send.</summary>
+    internal long MeasureRoomForLeftovers() => LeftoverStore.Takes(workspace.Order.Spec, options)
+        ? Math.Min(MaxLeftoverBytes, DiskFailure.FreeBytes(workspace.Root) / LeftoverDiskParts) : 0;
 
     internal void AppendLog(string path, ByteString content)
     {

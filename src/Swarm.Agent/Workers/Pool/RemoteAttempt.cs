@@ -268,6 +268,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private Order LastCollection(bool hasSucceeded)
     {
         Collect collect = new() { IsLast = true, HasSucceeded = hasSucceeded };
+        collect.LeftoverBytes = hasSucceeded && !IsShared ? _outputs.MeasureRoomForLeftovers() : 0;
         (collect.ReceivedEntries, collect.ReceivedBytes) = _outputs.Received;
         return new Order { Collect = collect };
     }

@@ -13,8 +13,10 @@ internal sealed class CallFolder(string path)
 
     private readonly ConcurrentDictionary<string, HashSet<string>> _kept = new()
     {
-        [path] = [ValueFiles.Value, ValueFiles.Attachments, .. NamesIn(path)],
+        [path] = [ValueFiles.Value, ValueFiles.Attachments, Leftovers.Folder, .. NamesIn(path)],
     };
+
+    private readonly CallLeftovers _leftovers = new(path);
 
     /// <summary>Also covers an input folder, or the folder of an input file, before a call gets that.</summary>
     internal void AddInput(string input)
@@ -32,14 +34,12 @@ internal sealed class CallFolder(string path)
         && Path.GetDirectoryName(file) is { } folder
         && (folder == path ? !_kept[path].Contains(Path.GetFileName(file)) : HasMade(folder));
 
-    /// <summary>The name of something that a call has added, and that is not hidden; null for nothing.</summary>
-    internal string? FindLeftover() => FindAdded().Select(one => one.Name).FirstOrDefault(name => name[0] != '.');
-
-    /// <summary>Deletes what the last call has added.</summary>
-    internal void Clear() => Delete(FindAdded());
+    /// <summary>Takes away what the last call has added.</summary>
+    /// <param name="call">The number of that call.</param>
+    internal void Clear(int call) => Remove(FindAdded(), call);
 
     /// <summary>The same, but first moves the files of its result, which is returned with their new paths.</summary>
-    internal object? ClearExcept(object? result, Type type)
+    internal object? ClearExcept(object? result, Type type, int call)
     {
         FileSystemInfo[] added = FindAdded();
         if (added.Length > 0 && ValueContracts.MayHaveAttachments(type))
@@ -49,7 +49,7 @@ internal sealed class CallFolder(string path)
             result = new ValueReader(folder).ReadResult(ValueFiles.Value, type);
         }
 
-        Delete(added);
+        Remove(added, call);
         return result;
     }
 
@@ -75,6 +75,9 @@ internal sealed class CallFolder(string path)
 
     [DllImport("libc", EntryPoint = "access")]
     private static extern int Access(byte[] path, int mode);
+
+    private void Remove(FileSystemInfo[] added, int call) =>
+        Delete(Array.FindAll(added, entry => !_leftovers.TryKeep(entry, call)));
 
     // NFS keeps a deleted file under such a name for as long as it is open.
     private FileSystemInfo[] FindAdded() =>

@@ -166,13 +166,6 @@ internal sealed partial class CallRun
             throw new InvalidOperationException(
                 $"A call has changed the captured file '{name}', which is an input. Write to a copy, or to a Result.");
         }
-
-        if (result == typeof(void) && _writer.Scratch?.FindLeftover() is { } lost)
-        {
-            throw new InvalidOperationException(
-                $"The function has written '{lost}', which would be lost. Declare 'var file = Result(NAME);' before "
-                + "the step and write to file.Path, or delete it.");
-        }
     }
 
     private void RequireStatics(JsonElement call, string cause)
@@ -193,7 +186,7 @@ internal sealed partial class CallRun
         }
 
         object?[] sum = items.Aggregate((object?[])[], (before, item) => before is [var left]
-            ? [Call(invoke, function.Current, [folder.ClearExcept(left, result), item])] : [item]);
+            ? [Call(invoke, function.Current, [folder.ClearExcept(left, result, _calls), item])] : [item]);
         if (mode == CallMode.ReducePart)
         {
             _writer.WriteList(sum, result);
@@ -207,7 +200,7 @@ internal sealed partial class CallRun
 
         object? MapOne(object? item)
         {
-            folder.Clear();
+            folder.Clear(_calls);
             object? mapped = Call(invoke, function.Current, [_item = item]);
             _item = null;
             return mapped;

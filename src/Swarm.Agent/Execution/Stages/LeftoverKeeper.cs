@@ -1,0 +1,77 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Execution.Stages;
+
+/// <summary>Keeps the <see cref="Leftovers"/> of a success, and words its warning. This never fails.</summary>
+internal static class LeftoverKeeper
+{
+    /// <returns>The warning; empty if nothing was left.</returns>
+    internal static string Keep(AttemptScope attempt, StagedAttempt staged, IReadOnlyList<OutputFile> outputs)
+    {
+        (Workspace workspace, ActivitySpec spec) = (attempt.Workspace, attempt.Spec);
+        if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec) || !Leftovers.MatterFor(spec))
+        {
+            return "";
+        }
+
+        LeftoverFinder finder = new(workspace);
+        List<(string Path, string Name)> files = [];
+        string[] dropped = [];
+        bool isKept = false;
+        try
+        {
+            files.AddRange(Find(finder, staged.Inputs, outputs));
+            dropped = finder.ReadDropped();
+            if (files.Count > 0 && LeftoverStore.Takes(spec, attempt.Services.Options))
+            {
+                attempt.Services.Staging.Leftovers.Keep(attempt.Order.Activity, attempt.Order.Attempt, files);
+                isKept = true;
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The warning says that they were not kept.
+        }
+
+        return files.Count + dropped.Length == 0 ? "" : Leftovers.WarningOf(
+            spec, Shown(files.Select(file => file.Name).Order(StringComparer.Ordinal)), Shown(dropped), isKept);
+
+        string[] Shown(IEnumerable<string> names) =>
+            [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
+    }
+
+    private static IEnumerable<(string Path, string Name)> Find(
+        LeftoverFinder finder, StagedInputs inputs, IReadOnlyList<OutputFile> outputs)
+    {
+        Workspace workspace = inputs.Layout.Workspace;
+        ActivitySpec spec = workspace.Order.Spec;
+        OutputGlob[] patterns = [.. spec.OutputPatterns.Select(pattern => new OutputGlob(pattern.Glob))];
+        HashSet<string?>? copies = null;
+        HashSet<(string, long)>? returned = null;
+        return finder
+            .Find(path => inputs.Layout.IsInput(path) || inputs.Layout.IsMounted(path) || IsMatch(path) || IsCopy(path))
+            .Where(file => !IsReturned(file.Path, file.SizeBytes))
+            .Select(file => (file.Path, Name: finder.NameOf(file.Path))).Where(file => RefPath.IsPlain(file.Name));
+
+        bool IsMatch(string path) => RefPath.IsWithin(path, workspace.OutputDir)
+            && patterns.Any(glob => glob.Covers(Path.GetRelativePath(workspace.OutputDir, path)));
+
+        // A script that names an input below @agentdir gets a second copy there.
+        bool IsCopy(string path) => !RefPath.IsWithin(path, workspace.WorkingDir) && (copies ??=
+        [
+            .. spec.Inputs.Zip(inputs.Plans).SelectMany(
+                input => input.Second.Select(file => AgentDirPaths.Of(workspace, input.First, file.Target))),
+        ]).Contains(Path.GetRelativePath(workspace.AgentDir, path));
+
+        // A function with further outputs gets a copy of each file in its result, and the original stays.
+        bool IsReturned(string path, long sizeBytes) => (returned ??=
+        [
+            .. outputs.Where(file => RefPath.IsWithin(file.Path, FunctionCalls.Attachments))
+                .Select(file => (RefPath.BaseName(file.Path), file.SizeBytes)),
+        ]).Contains((Path.GetFileName(path), sizeBytes));
+    }
+}

@@ -1,0 +1,96 @@
+using Swarm.Agent.Platform;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Storage.Workspaces;
+
+/// <summary>Finds the <see cref="Leftovers"/> in the workspace of a success, at its agent or on a worker.</summary>
+internal sealed class LeftoverFinder(Workspace workspace)
+{
+    // What the function plugin writes for the return value of a published method.
+    private const string ReturnValue = "result.json";
+
+    private static readonly EnumerationOptions s_all = new() { AttributesToSkip = 0 };
+
+    private ActivitySpec Spec => workspace.Order.Spec;
+
+    /// <summary>The regular files that are neither outputs nor Swarm's own. No link is followed.</summary>
+    /// <param name="isKnown">Whether a file is an input, or matches a pattern of outputs.</param>
+    internal IEnumerable<(string Path, long SizeBytes)> Find(Func<string, bool> isKnown)
+    {
+        HashSet<string>? declared = null;
+        string setAside = workspace.PathOf(Leftovers.Folder);
+        Stack<string> open = new();
+        if (FileCalls.Stat(workspace.AgentDir, follow: false) is { IsFolder: true })
+        {
+            open.Push(workspace.AgentDir);
+        }
+
+        while (open.TryPop(out string? folder))
+        {
+            foreach (string path in Directory.EnumerateFileSystemEntries(folder, "*", s_all))
+            {
+                bool isOwnFolder = path == setAside || RefPath.IsWithin(workspace.WorkingDir, path);
+                if (!isOwnFolder
+                    && (Leftovers.IsIgnored(Path.GetFileName(path)) || (declared ??= Declared()).Contains(path)))
+                {
+                    continue;
+                }
+
+                FileStat facts = FileCalls.Stat(path, follow: false) ?? default;
+                if (facts.IsFolder && declared?.Contains(path) != true)
+                {
+                    open.Push(path);
+                }
+                else if (facts.IsFile && !isKnown(path))
+                {
+                    yield return (path, facts.SizeBytes);
+                }
+            }
+        }
+    }
+
+    /// <summary>The path by which the user knows a leftover.</summary>
+    internal string NameOf(string path) =>
+        new[] { workspace.PathOf(Leftovers.Folder), workspace.WorkingDir }
+            .FirstOrDefault(folder => RefPath.IsWithin(path, folder)) is { } top
+            ? path[(top.Length + 1)..] : $"@agentdir{path[workspace.AgentDir.Length..]}";
+
+    /// <summary>The names in <see cref="Leftovers.DroppedList"/>.</summary>
+    internal string[] ReadDropped() =>
+        IsRealFolder(workspace.PathOf(Leftovers.Folder))
+        && FileCalls.Stat(workspace.PathOf(Leftovers.DroppedList), follow: false)
+            is { IsFile: true, SizeBytes: <= SmallFile.MaxBytes }
+            ? File.ReadAllLines(workspace.PathOf(Leftovers.DroppedList)) : [];
+
+    /// <summary>Replaces that list. A program may have put a link in its place, which is not followed.</summary>
+    internal void WriteDropped(IEnumerable<string> names)
+    {
+        string folder = workspace.PathOf(Leftovers.Folder);
+        if (IsRealFolder(workspace.WorkingDir) && (FileCalls.TryMakeFolder(folder) || IsRealFolder(folder)))
+        {
+            FileCalls.TryDelete(workspace.PathOf(Leftovers.DroppedList));
+            File.WriteAllLines(workspace.PathOf(Leftovers.DroppedList), names.Take(Leftovers.MaxNamed + 1));
+        }
+    }
+
+    private bool IsRealFolder(string path) => FileCalls.Stat(path, follow: false) is { IsFolder: true }
+        && FileCalls.RealPath(path) == FileCalls.RealPath(workspace.Root) + path[workspace.Root.Length..];
+
+    private HashSet<string> Declared()
+    {
+        HashSet<string> paths =
+        [
+            // A command leaves an output for AGENT://path beside its other outputs.
+            .. workspace.Outputs.Select(place =>
+                place.Ref is DataRef.At at ? Path.Combine(workspace.OutputDir, at.BaseName) : place.WorkPath),
+            .. (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below)),
+            workspace.PathOf(ActivityContext.ElementsFile),
+        ];
+        if (Spec.Plugin == FunctionCalls.Plugin && !FunctionCalls.IsCall(Spec))
+        {
+            paths.UnionWith([workspace.PathOf(ReturnValue), Path.Combine(workspace.OutputDir, ReturnValue)]);
+        }
+
+        return paths;
+    }
+}

@@ -1,0 +1,20 @@
+namespace Swarm.Model;
+
+/// <summary>What the SDK, the agent and the plugins agree on about a step that runs an engine's project.</summary>
+internal static class EngineProjects
+{
+    internal const string Snakemake = "snakemake";
+
+    internal const string Cwl = "cwltool";
+
+    /// <summary>The option that marks such a step. Its arguments are all the engine's own.</summary>
+    internal const string Option = "project";
+
+    /// <summary>The remedy for a workflow that lacks its data or its outputs.</summary>
+    internal const string Advice = "run its whole folder with Step(NAME).Snakemake(FOLDER) or .Cwl(FOLDER, FILE)";
+
+    internal static bool IsEngine(string plugin) => plugin is Snakemake or Cwl;
+
+    internal static bool IsProject(ActivitySpec activity) =>
+        IsEngine(activity.Plugin) && activity.Options.ContainsKey(Option);
+}

@@ -1,0 +1,79 @@
+namespace Swarm.Model;
+
+/// <summary>
+/// Leftovers are the files that a successful activity has made, but not declared as outputs. This class has what
+/// agents, workers, function hosts and clients agree on, and is the only one that writes and reads the warning.
+/// </summary>
+internal static class Leftovers
+{
+    /// <summary>The folder in a working directory to which a map moves what each of its calls has left.</summary>
+    internal const string Folder = ".swarm-left";
+
+    /// <summary>The file with the names of some leftovers for which there was no room, one on each line.</summary>
+    internal const string DroppedList = $"{Folder}/.dropped";
+
+    /// <summary>How many files a warning names.</summary>
+    internal const int MaxNamed = 5;
+
+    /// <summary>How long an agent keeps them at most.</summary>
+    internal const int LifetimeDays = 7;
+
+    private const int MaxNameLength = 80;
+    private const string Start = "it left files that are not outputs: ";
+
+    private static readonly string s_kept = $". They stay for up to {LifetimeDays} days";
+
+    /// <summary>
+    /// Whether an activity's leftovers may be its work. One that declares outputs has said what it wants to keep.
+    /// </summary>
+    internal static bool MatterFor(ActivitySpec activity) =>
+        activity.Plugin == FunctionCalls.Plugin || FunctionCalls.IsCall(activity) || EngineProjects.IsProject(activity)
+        || (activity.OutputPatterns.Count == 0 && activity.Outputs.All(output => IsLog(activity, output)));
+
+    /// <summary>Whether a file or folder of this name is no leftover, because tools keep their state in such.</summary>
+    internal static bool IsIgnored(string name) => name is ['.', ..] or "__pycache__";
+
+    /// <summary>The warning of an activity, which is one line.</summary>
+    /// <param name="activity">The activity.</param>
+    /// <param name="names">The names of the leftovers that exist, sorted.</param>
+    /// <param name="dropped">The names of some that do not exist any more.</param>
+    /// <param name="isKept">Whether those that exist can be fetched.</param>
+    internal static string WarningOf(
+        ActivitySpec activity, IReadOnlyList<string> names, IReadOnlyList<string> dropped, bool isKept)
+    {
+        string remedy = activity switch
+        {
+            _ when FunctionCalls.IsCall(activity) => "return its FileInfo, or write it to a Result(NAME)",
+            _ when EngineProjects.IsProject(activity) => "write it inside the project's folder",
+            _ when EngineProjects.IsEngine(activity.Plugin) => $"add .Writes(NAME), or {EngineProjects.Advice}",
+            { Step: null } => "add .Writes(NAME)",
+            _ => "write it to a Result(NAME), or add .Writes(NAME)",
+        };
+        string lack = names.Count > 0 && dropped.Count > 0 ? $". There was no room for {Quote(dropped)}" : "";
+        return $"{Start}{Quote(names.Count > 0 ? names : dropped)}. To keep a file, {remedy}{lack}"
+            + (isKept ? s_kept : ". They were deleted");
+    }
+
+    /// <summary>Whether a line of an activity's warnings is that of <see cref="WarningOf"/>.</summary>
+    /// <remarks>A linked site's warning has its name in front.</remarks>
+    internal static bool IsWarning(string line) => line.Contains(Start, StringComparison.Ordinal);
+
+    /// <summary>Whether the warnings of an activity say that its agent has kept leftovers.</summary>
+    internal static bool AreKept(string warnings) =>
+        warnings.Split('\n').Any(line => IsWarning(line) && line.EndsWith(s_kept, StringComparison.Ordinal));
+
+    /// <summary>The arguments of <c>swarm</c> that download a campaign's leftovers.</summary>
+    internal static string FetchArguments(string campaign) => $"data get {campaign} leftovers/{campaign} --leftovers";
+
+    /// <summary>The line with that command, to which a client appends the flag that selects its agent.</summary>
+    internal static string FetchLine(string campaign) => $"fetch those files now: swarm {FetchArguments(campaign)}";
+
+    private static bool IsLog(ActivitySpec activity, DataRef output) =>
+        StepLogs.NamesOf(activity).Contains(output.BaseName)
+        || (activity.StandardError is { } error && error != activity.StandardOutput
+            && RefPath.BaseName(error) == output.BaseName);
+
+    private static string Quote(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, MaxNameLength)}'"))
+        + (names.Count > MaxNamed ? " and more" : "");
+}
