@@ -32,6 +32,9 @@ public sealed partial class Campaign
     /// <summary>The full paths of its sheets.</summary>
     internal List<string> Sheets { get; } = [];
 
+    /// <summary>The folders of its Snakemake and CWL projects, by their full paths.</summary>
+    internal Dictionary<string, ProjectFolder> Projects { get; } = [];
+
     internal TypedTexts Typed { get; } = new();
 
     internal PrintedActivities Printed { get; } = new();

@@ -10,15 +10,8 @@ public static class Quantities
     private const long Hour = 60 * Minute;
     private const long Day = 24 * Hour;
 
-    private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-
     /// <summary>A size, such as <c>1.5 MiB</c>.</summary>
-    public static string Bytes(long sizeBytes)
-    {
-        int unit = Math.Min(s_units.Length - 1, (int)long.Log2(Math.Max(1, sizeBytes)) / 10);
-        return string.Create(
-            CultureInfo.InvariantCulture, $"{Math.Round(sizeBytes / Math.Pow(1024, unit), 1)} {s_units[unit]}");
-    }
+    public static string Bytes(long sizeBytes) => ByteSizes.Format(sizeBytes);
 
     /// <inheritdoc cref="Duration(long)"/>
     public static string Duration(TimeSpan span) => Duration(span.Ticks / TimeSpan.TicksPerMicrosecond);

@@ -47,8 +47,8 @@ internal sealed class EnginePlugin : IActivityPlugin
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
-        .. activity.Arguments.Count == 0 ? ["it names no workflow; give its file"] : Array.Empty<string>(),
-        .. UnknownOptions.In(activity),
+        .. new[] { ProblemOf(activity) }.OfType<string>(),
+        .. UnknownOptions.In(activity, EngineProjects.IsProject(activity) ? [EngineProjects.Option] : []),
     ];
 
     /// <inheritdoc/>
@@ -75,4 +75,14 @@ internal sealed class EnginePlugin : IActivityPlugin
             cancellationToken);
         return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
     }
+
+    private static string? ProblemOf(ActivitySpec activity) => (EngineProjects.IsProject(activity), activity) switch
+    {
+        (true, { Checkpoint: not null }) =>
+            "a project makes all its files anew, so it cannot continue from a checkpoint; remove Checkpoint",
+        (true, { OutputDirectory: not null }) => "a project leaves its results in its own folder; remove LeavesIn",
+        (true, { Plugin: EngineProjects.Snakemake }) => null,
+        (_, { Arguments.Count: 0 }) => "it names no workflow; give its file",
+        _ => null,
+    };
 }

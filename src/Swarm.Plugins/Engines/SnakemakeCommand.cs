@@ -1,3 +1,5 @@
+using Swarm.Model;
+
 namespace Swarm.Plugins.Engines;
 
 /// <summary>The command that runs Snakemake within an activity's cores and memory.</summary>
@@ -10,7 +12,11 @@ internal static class SnakemakeCommand
     /// <summary>The program and its arguments.</summary>
     internal static string[] Of(ActivityContext context)
     {
-        List<string> own = [.. context.Arguments.Skip(1)];
+        // A project comes without the times of its files and without .snakemake, so an outdated output of a run by hand
+        // would pass for a current one.
+        bool isProject = EngineProjects.IsProject(context.Spec);
+        string[] start = isProject ? ["--forceall"] : ["--snakefile", context.Arguments[0]];
+        List<string> own = [.. context.Arguments.Skip(isProject ? 0 : 1)];
         string[] total = [];
         if (context.Spec.Resources.MemoryBytes >> 20 is > 0 and var mib && !HasOwnLimits(context))
         {
@@ -24,12 +30,15 @@ internal static class SnakemakeCommand
 
         // The last option ends the list of resources, which would swallow the targets.
         int cores = Math.Max(1, (int)context.Spec.Resources.Cores);
-        return ["snakemake", "--snakefile", context.Arguments[0], "--cores", $"{cores}", .. total, "--nocolor", .. own];
+        return ["snakemake", .. start, "--cores", $"{cores}", .. total, "--nocolor", .. own];
     }
 
     private static bool HasOwnLimits(ActivityContext context) =>
         context.Environment.ContainsKey("SNAKEMAKE_PROFILE")
         || context.Arguments.Any(word => s_ownLimits.Any(option => word.StartsWith(option, StringComparison.Ordinal)))
-        || new[] { "", Path.GetDirectoryName(context.Arguments[0]) ?? "" }
+        || new[] { "", WorkflowFolderOf(context) }
             .Any(folder => Directory.Exists(Path.Combine(context.WorkingDirectory, folder, "profiles/default")));
+
+    private static string WorkflowFolderOf(ActivityContext context) =>
+        EngineProjects.IsProject(context.Spec) ? "workflow" : Path.GetDirectoryName(context.Arguments[0]) ?? "";
 }

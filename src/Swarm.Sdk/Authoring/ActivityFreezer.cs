@@ -66,9 +66,15 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             NeedsApproval = _draft.NeedsApproval,
             Step = _draft.Step,
         };
-        if (_draft.Saved.Count > 0)
+
+        // A project's files are results also if another step reads them.
+        IReadOnlyList<SavedDraft> places =
+            _draft is { IsProject: true, IsIntermediate: false } && activity.Campaign.Parent is null
+            && _draft.Saved.All(place => place.Output is not null)
+                ? [.. _draft.Saved, new SavedDraft(null, _draft.Name)] : _draft.Saved;
+        if (places.Count > 0)
         {
-            written = Read(() => SavedDraft.ApplyTo(written, _draft.Saved), "correct the reference") ?? written;
+            written = Read(() => SavedDraft.ApplyTo(written, places), "correct the reference") ?? written;
         }
 
         foreach ((string what, string remedy) in _draft.Problems.Concat(StrayFiles.In(written)))

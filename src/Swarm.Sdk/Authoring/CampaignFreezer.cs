@@ -29,6 +29,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             throw new CampaignInvalidException([tooMany]);
         }
 
+        Array.ForEach([.. campaign.Projects.Values], project => project.Announce());
         CampaignId id = ReadId();
         PipelineFreezer pipeline = new(campaign, _problems);
         ActivitySpec[] activities = pipeline.Freeze();
@@ -61,6 +62,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
                 .. pipeline.Warnings,
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
                 .. Functions.Graph.CallWarnings.For(campaign),
+                .. ProjectBinder.WarningsFor(withBodies),
                 .. UnorderedGlobs.WarningsFor(withBodies),
                 .. KeptMarks.WarningsFor(marks, withBodies),
             ],

@@ -40,6 +40,11 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
 
     internal SavedResult? Find(string path) => _files.GetValueOrDefault(path);
 
+    /// <summary>The files that a folder's record lists, read without waiting for a download.</summary>
+    /// <exception cref="IOException">It cannot be read now.</exception>
+    internal static SavedResult[] Peek(string folder) => Path.Combine(folder, FileName) is var path && File.Exists(path)
+        ? [.. File.ReadLines(path).Select(Parse).OfType<SavedResult>()] : [];
+
     /// <summary>Reads it, with what other downloads have added.</summary>
     internal Task ReadAsync(CancellationToken cancellationToken) =>
         UseAsync(FileMode.Open, FileAccess.Read, stream => Load(stream), cancellationToken);

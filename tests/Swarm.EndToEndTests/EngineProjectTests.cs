@@ -1,0 +1,183 @@
+using Xunit;
+using Xunit.Abstractions;
+using static Swarm.EndToEndTests.Support.FunctionRuns;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The folder of a Snakemake or CWL project gives the same files as a run of its engine by hand.</summary>
+public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private static readonly Dictionary<string, string> s_snakemake = new()
+    {
+        ["workflow/Snakefile"] = """
+            configfile: "config/config.yaml"
+            include: "rules/count.smk"
+            rule all:
+                input: "results/total.txt", "data/index"
+                default_target: True
+            rule total:
+                input: expand("results/counts/{s}.n", s=sorted(glob_wildcards("data/{s}.txt").s))
+                output: "results/total.txt"
+                params: title=config["title"]
+                shell: "(echo {params.title}; cat {input}; ls -A secrets) > {output}; echo done > logs/total"
+            rule index:
+                output: directory("data/index")
+                shell: "mkdir {output}; echo i > {output}/part"
+            """,
+        ["workflow/rules/count.smk"] = """
+            rule count:
+                input: "data/{s}.txt"
+                output: "results/counts/{s}.n"
+                script: "../scripts/count.py"
+            """,
+        ["workflow/scripts/count.py"] =
+            "open(snakemake.output[0], 'w').write('%d\\n' % len(open(snakemake.input[0]).read()))",
+        ["config/config.yaml"] = "title: lengths\n",
+        ["data/a.txt"] = "1\n",
+        ["data/b.txt"] = "1\n2\n",
+        ["logs/.gitkeep"] = "",
+        ["secrets/readme"] = "",
+    };
+
+    private static readonly Dictionary<string, string> s_cwl = new()
+    {
+        ["main.cwl"] = """
+            cwlVersion: v1.2
+            class: Workflow
+            requirements: {ScatterFeatureRequirement: {}}
+            inputs: {texts: "File[]"}
+            outputs: {sorted: {type: "File[]", outputSource: sort/sorted}}
+            steps:
+              sort: {run: tools/sort.cwl, scatter: text, in: {text: texts}, out: [sorted]}
+            """,
+        ["tools/sort.cwl"] = """
+            cwlVersion: v1.2
+            class: CommandLineTool
+            baseCommand: {$include: program.txt}
+            inputs: {text: {type: File, inputBinding: {position: 1}}}
+            stdout: $(inputs.text.nameroot).sorted
+            outputs: {sorted: stdout}
+            """,
+        ["tools/program.txt"] = "sort",
+        ["jobs/job.yml"] = "texts: [{class: File, path: ../data/a.txt}, {class: File, path: ../data/b.txt}]",
+        ["data/a.txt"] = "2\n1\n",
+        ["data/b.txt"] = "z\ny\n",
+    };
+
+    [RequiresTool("nats-server", "snakemake")]
+    public async Task A_snakemake_project_with_outdated_outputs_and_its_results_folder_inside()
+    {
+        await using TestHome home = new();
+        Dictionary<string, string> expected = await RunByHandAsync(home, s_snakemake, "snakemake", "--cores", "1");
+        Write(home, "p", s_snakemake.Concat(expected).Append(new("secrets/.token", "hidden")));
+        home.File("p/results/counts/b.n", "outdated\n");
+        home.File("p/results/total.txt", "outdated\n");
+        home.File("p/c.cs", """
+            var c = new Swarm.Sdk.Campaign("project");
+            c.Step("flow").Snakemake(".");
+            await c.DispatchAsync();
+            """);
+        string[] run = ["campaign", "run", "p/c.cs", "--local", "--results", "p/results/swarm"];
+
+        CommandResult first = (await home.RunAsync(run)).AssertSuccess();
+
+        Assert.Equal(5, expected.Count);
+        Assert.Equal(expected, FilesIn(home.File("p/results/swarm/flow")));
+        Assert.Equal("outdated\n", File.ReadAllText(home.File("p/results/total.txt")));
+        Assert.StartsWith($"Project {home.File("p")}: 12 file(s), ", first.Error);
+        Assert.DoesNotContain("not outputs", first.Output);
+
+        // The saved results are no inputs, so nothing has changed.
+        CommandResult second = (await home.RunAsync([.. run, "--resume", "last"])).AssertSuccess();
+        Assert.Equal(first.Error.Split('\n')[0], second.Error.Split('\n')[0]);
+        Assert.Contains("(reused)", second.Error);
+    }
+
+    [RequiresTool("nats-server", "snakemake", "cwltool")]
+    [Trait("Tier", "Full")]
+    public Task Both_engines_on_an_agent_that_is_sent_the_files() => CheckBothEnginesAsync(hasWorker: false);
+
+    [RequiresTool("nats-server", "snakemake", "cwltool")]
+    [Trait("Tier", "Full")]
+    public Task Both_engines_on_a_worker_that_copies_files() => CheckBothEnginesAsync(hasWorker: true);
+
+    [RequiresTool("nats-server", "snakemake")]
+    [Trait("Tier", "Full")]
+    public async Task A_workflow_without_its_folder_says_what_it_lacks_and_what_it_has_left()
+    {
+        await using TestHome home = new();
+        Write(home, "data", [new("x.txt", "x")]);
+        home.File("Snakefile", """
+            rule all:
+                output: "found.txt"
+                shell: "ls > {output}"
+            """);
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("old");
+            c.Workflow("flow", "snakemake", "Snakefile", "all");
+            await c.DispatchAsync();
+            """, "--local");
+
+        Assert.Contains("the workflow 'flow' gets only its own file", result.AssertSuccess().Error);
+        Assert.Contains("Step(NAME).Snakemake(FOLDER)", result.Output);
+        string found = (await LeftoverTests.FetchAsPrintedAsync(home, result))["flow/found.txt"];
+        Assert.Equal(["Snakefile", "found.txt"], found.TrimEnd().Split('\n').Order(StringComparer.Ordinal));
+    }
+
+    private static void Write(TestHome home, string folder, IEnumerable<KeyValuePair<string, string>> files)
+    {
+        foreach ((string path, string text) in files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(home.File($"{folder}/{path}"))!);
+            home.File($"{folder}/{path}", text);
+        }
+    }
+
+    private static Dictionary<string, string> FilesIn(string folder) =>
+        Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path))
+            .Where(path => !path.Contains(".snakemake"))
+            .ToDictionary(path => path, path => File.ReadAllText(Path.Combine(folder, path)));
+
+    // Returns the files that the engine has added.
+    private static async Task<Dictionary<string, string>> RunByHandAsync(
+        TestHome home, Dictionary<string, string> project, params string[] command)
+    {
+        string folder = $"by-hand/{command[0]}";
+        Write(home, folder, project);
+        await using ChildProgram engine = ChildProgram.Start(command, home.Variables, home.File(folder));
+        (await engine.WaitAsync(Limit)).AssertSuccess();
+        return FilesIn(home.File(folder)).Except(project).ToDictionary();
+    }
+
+    private async Task CheckBothEnginesAsync(bool hasWorker)
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        TestHome home = swarm.Home;
+        await swarm.AddAsync("a", "--set", $"workers.only={(hasWorker ? "true" : "false")}");
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        await using ChildProgram? worker = !hasWorker ? null
+            : home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
+        Dictionary<string, string> counted =
+            await RunByHandAsync(home, s_snakemake, "snakemake", "--cores", "1", "--config", "title=other");
+        Dictionary<string, string> sorted = await RunByHandAsync(home, s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
+        Write(home, "count", s_snakemake.Append(new("results/counts/a.n", "outdated\n")));
+        Write(home, "sort", s_cwl.Concat(sorted));
+
+        CommandResult result = await RunAsync(home, """
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            var c = new Campaign("projects");
+            var count = c.Step("count").Snakemake("count", "all", "--config", "title=other");
+            c.Step("sort").Cwl("sort", "main.cwl", "jobs/job.yml");
+            c.Step("next").Bash($"cp {count.Output["results/total.txt"]} {Result("copy.txt")}");
+            await c.DispatchAsync();
+            """, "--results", "out");
+
+        result.AssertSuccess();
+        Assert.Equal(new() { ["a.sorted"] = "1\n2\n", ["b.sorted"] = "y\nz\n" }, sorted);
+        Assert.Equal(sorted, FilesIn(home.File("out/sort")));
+        Assert.Equal(counted, FilesIn(home.File("out/count")));
+        Assert.Equal("other\n2\n4\nreadme\n", File.ReadAllText(home.File("out/copy.txt")));
+    }
+}

@@ -1,0 +1,61 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Xunit;
+using static Swarm.UnitTests.Sdk.Pipelines.PipelineFolder;
+
+namespace Swarm.UnitTests.Sdk.Pipelines;
+
+/// <summary>What a step sends of the folder of a Snakemake or CWL project.</summary>
+public sealed class ProjectTests : IDisposable
+{
+    private readonly PipelineFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Hidden_files_and_broken_or_circular_links_stay_behind_and_other_links_are_followed()
+    {
+        Array.ForEach(
+            ["p/Snakefile", "p/.git/config", "p/data/a", "p/data/b", "p/config/.env", "p/config/c.yaml", "far/x"],
+            path => _folder.Write(path));
+        File.CreateSymbolicLink(_folder.PathOf("p/broken"), "nothing");
+        File.CreateSymbolicLink(_folder.PathOf("p/config/up"), "..");
+        File.CreateSymbolicLink(_folder.PathOf("p/linked"), "../far");
+        Campaign campaign = _folder.Start();
+        campaign.Step("flow").Snakemake("../p", "all", "--config", "n=1");
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        ActivitySpec flow = Assert.Single(graph.Activities);
+        Assert.Equal(["all", "--config", "n=1"], flow.Arguments);
+        Assert.Equal(["Snakefile", "config/c.yaml", "data", "linked"], flow.Inputs.Select(input => input.Name));
+        Assert.Equal(["Snakefile", "c.yaml", "a", "b", "x"], graph.Files.Select(file => RefPath.BaseName(file.Path)));
+        Assert.Equal([new SavedOutput("", "flow")], flow.Results);
+    }
+
+    [Fact]
+    public async Task The_authors_place_for_the_results_replaces_the_default()
+    {
+        _folder.Write("pipeline/main.cwl");
+        Campaign campaign = _folder.Start();
+        campaign.Step("flow").Cwl(".", "main.cwl").SavesIn("maps");
+
+        ActivitySpec flow = Assert.Single((await GraphOf(campaign)).Activities);
+
+        Assert.Equal(["main.cwl"], flow.Inputs.Select(input => input.Name));
+        Assert.Equal([new SavedOutput("", "maps")], flow.Results);
+    }
+
+    [Theory]
+    [InlineData("absent", "its project 'absent' is not a folder of this machine")]
+    [InlineData("hpc://project", "its project 'hpc://project' is not a folder of this machine")]
+    [InlineData("", "its project '' is not a folder of this machine")]
+    [InlineData(".", "has neither Snakefile nor workflow/Snakefile")]
+    public async Task What_is_no_project_is_refused(string folder, string problem)
+    {
+        Campaign campaign = _folder.Start();
+        campaign.Step("flow").Snakemake(folder);
+
+        Assert.Contains(problem, await RefusalOf(campaign), StringComparison.Ordinal);
+    }
+}
