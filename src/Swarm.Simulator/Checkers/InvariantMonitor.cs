@@ -126,7 +126,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(EnvironmentChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
-            ThrowIfViolated(Sites.Check(stored, events, process.Core.Queries.View));
+            ThrowIfViolated(Sites.Check(stored, events, process.Core.Queries.View, process.Core.Queries.Protocol));
             ThrowIfViolated(Hosting.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Survivors?.Check(events, process.Core.Queries));

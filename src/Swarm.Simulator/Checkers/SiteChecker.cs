@@ -33,6 +33,9 @@ internal sealed class SiteChecker
     /// <summary>How many of those had a lease.</summary>
     internal int Expired { get; private set; }
 
+    /// <summary>How many campaigns of other sites' sandboxed users were admitted.</summary>
+    internal int Sandboxed { get; private set; }
+
     /// <summary>Whether another site delegated a campaign.</summary>
     internal bool IsHosted(CampaignId campaign) => _campaigns.GetValueOrDefault(campaign).Origin is not null;
 
@@ -46,7 +49,7 @@ internal sealed class SiteChecker
     };
 
     /// <summary>Checks an entry against the events of the first process that applied it.</summary>
-    internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, MemberView view)
+    internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, MemberView view, int protocol)
     {
         _micros = Math.Max(_micros, entry.BrokerMicros);
         if (events.Any(seen => seen is AgentEvent.EntryIgnored))
@@ -54,7 +57,10 @@ internal sealed class SiteChecker
             return null;
         }
 
-        string? wrong = FollowLink(entry, view);
+        bool isSandboxed = entry.Event is LogEntry.CampaignSubmitted { Owner: { Site: not null, IsConfined: true } };
+        Sandboxed += isSandboxed ? 1 : 0;
+        string? wrong = FollowLink(entry, view) ?? (isSandboxed && protocol < 24
+            ? $"a sandboxed user of another site is admitted under protocol {protocol}" : null);
         Fenced += entry.Event is LogEntry.SiteEntry ? events.Count(seen => seen is AgentEvent.ResultRefused) : 0;
         foreach (AgentEvent seen in events.TakeWhile(_ => wrong is null))
         {

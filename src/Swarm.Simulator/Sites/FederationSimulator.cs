@@ -48,6 +48,7 @@ public sealed class FederationSimulator
                 {
                     Scenario = scenario,
                     Scale = new SimScale(scenario.Agents.Count, scenario.Agents.Count, 1, 1, MinFaultKinds: 0),
+                    Protocol = seed % 8 == 7 ? ProtocolVersion.SandboxedGuests - 1 : ProtocolVersion.Latest,
                     HasSnapshots = seed % 2 == 0,
                     HasRetention = seed % 3 == 1,
                     MaxReleases = isStranding ? 1 : ReplayLimits.Default.MaxReleases,
@@ -95,6 +96,9 @@ public sealed class FederationSimulator
 
     /// <summary>How many of those had a lease.</summary>
     public int Expired => _sites.Sum(site => site.World.Monitor.Sites.Expired);
+
+    /// <summary>How many campaigns of other sites' sandboxed users were admitted.</summary>
+    public int Sandboxed => _sites.Sum(site => site.World.Monitor.Sites.Sandboxed);
 
     /// <summary>How many results of other sites were reused.</summary>
     public int Reused => _sites.Sum(site => site.World.Monitor.Hosting.Reused);

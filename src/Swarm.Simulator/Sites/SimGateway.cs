@@ -22,6 +22,7 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
     private const long LossesEndMicros = 25_000_000;
 
     private readonly Dictionary<CampaignId, Delegation> _known = [];
+    private readonly HashSet<CampaignId> _premature = [];
     private long _reportedAt;
 
     internal SimWorld World => world;
@@ -122,7 +123,11 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
     private void Offer(Delegation delegation, SimGateway host, SiteLink back)
     {
         InboundDecisions inbound = host.Process!.Core.Queries.Sites.Inbound;
-        LogEntry.CampaignSubmitted submitted = Submission(delegation);
+
+        // Some owners are sandboxed. A faulty gateway says so once even if its site's protocol is too old for that.
+        bool isConfined = delegation.Order.Activity.Index % 4 == 1
+            && (host.Process.Core.Queries.Protocol >= ProtocolVersion.SandboxedGuests || _premature.Add(delegation.Id));
+        LogEntry.CampaignSubmitted submitted = Submission(delegation, isConfined);
         try
         {
             (bool isKnown, string? delay) = inbound.Admit(back, submitted, host.BrokerMicros);
@@ -190,7 +195,7 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
         select new LogEntry.CampaignRetried(id, [one.Id.Index]) { Lost = [new(one.Id.Index, one.Attempt, false)] })
         .LastOrDefault();
 
-    private LogEntry.CampaignSubmitted Submission(Delegation delegation)
+    private LogEntry.CampaignSubmitted Submission(Delegation delegation, bool isConfined)
     {
         RunOrder order = delegation.Order;
         Dictionary<int, ProvidedOutputs> provided = [];
@@ -203,7 +208,8 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
         ProvidedOutputs? earlier = order is { Reuse: null, Checkpoint: { } saved } ? new(saved.Files, null) : null;
         return new(delegation.ToCampaign(provided, earlier), Digest.Of(RootOf(delegation.Id.Text)))
         {
-            Owner = CampaignOwner.Remote(order.Owner.Name, name) with { Proof = new([RootOf(name)], default) },
+            Owner = CampaignOwner.Remote(order.Owner.Name, name, isConfined)
+                with { Proof = new([RootOf(name)], default) },
         };
     }
 

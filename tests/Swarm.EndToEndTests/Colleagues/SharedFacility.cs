@@ -17,10 +17,10 @@ internal sealed class SharedFacility : IAsyncDisposable
         using Swarm.Sdk;
         var c = new Campaign("job");
         var work = c.Bash("work", args[0]).Stdout("out").On(args[1]);
-        Input? input = args[2] == "" ? null : args[2] == "trigger" ? Trigger.File
-            : args[2].StartsWith("earlier:") ? Campaign.OutputOf(args[2][8..], "work", "out") : new Input(args[2]);
-        _ = input is null ? work.Repeatable() : work.Reads(input.As("in"));
-        _ = args[3] == "" ? work : c.Transfer("save", from: work.Output, to: args[3]);
+        Input InputOf(string text) => text == "trigger" ? Trigger.File
+            : text.StartsWith("earlier:") ? Campaign.OutputOf(text[8..], "work", "out") : new Input(text);
+        work = args[2] == "" ? work.Repeatable() : work.Reads(InputOf(args[2]).As("in"));
+        if (args[3] != "") { c.Transfer("save", from: work.Output, to: args[3]); }
         await c.DispatchAsync();
         """;
 

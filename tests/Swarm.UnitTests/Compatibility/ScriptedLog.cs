@@ -316,7 +316,8 @@ internal sealed class ScriptedLog
         CampaignGraph graph = CampaignGraph.Create(hosted, "guest", [Step("work")], []);
         Append("b", new LogEntry.CampaignSubmitted(graph, DigestOf(42))
         {
-            Owner = CampaignOwner.Remote("bob", "hpc") with { Proof = proof },
+            Owner = CampaignOwner.Remote("bob", "hpc", _log.State.Views.Protocol >= ProtocolVersion.SandboxedGuests)
+                with { Proof = proof },
         });
         TakeSnapshot();
         Append("b", new LogEntry.SiteReported("hpc", SiteEvent.Lost));

@@ -19,6 +19,7 @@ public sealed class FederationSimulationTests
         Assert.NotEqual(0, federations.Sum(federation => federation.Reclaimed));
         Assert.NotEqual(0, federations.Sum(federation => federation.Expired));
         Assert.NotEqual(0, federations.Sum(federation => federation.Fenced));
+        Assert.NotEqual(0, federations.Sum(federation => federation.Sandboxed));
     }
 
     [Fact]
