@@ -20,6 +20,12 @@ public sealed class DataRouteTests
     private const string All = "ann bob operator";
     private const string Bob = "bob operator";
 
+    private const string Untidy = """
+        var c = new Swarm.Sdk.Campaign("untidy");
+        c.Bash("work", "echo bobs-leftover > undeclared").On("store");
+        await c.DispatchAsync();
+        """;
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
     private static readonly string[] s_users = ["ann", "bob", Operator];
 
@@ -56,6 +62,7 @@ public sealed class DataRouteTests
             ("data get, at another agent", "bobs-result", Bob, Get("store://open/bob", "--agent", edge)),
             ("data get, by campaign", "bobs-result", Bob, Get("bobs/work")),
             ("data get, the campaign's folder", "bobs-result", Bob, Get("store://campaigns/bobs")),
+            ("data get, leftovers", "bobs-leftover", Bob, Get("untidy", "--leftovers")),
             ("data ls", "\"out\"", Bob, Command("data", "ls", "bobs", "--all", "-o", "json")),
             ("data locate, names", "secret-name", Operator, Command("data", "locate", "store://closed")),
             ("a reference, a world-readable file", "open-data", All, Run("store", "store://open/x")),
@@ -147,6 +154,7 @@ public sealed class DataRouteTests
         [
             ["--id", "bobs", .. Job("echo bobs-log >&2; echo bobs-result", "store", "upload", "store://open/bob")],
             Job("echo bobs-there", "site:hpc", saveTo: "site:hpc/node://bob"),
+            ["--id", "untidy", bob.File("untidy.cs", Untidy)],
             Job("echo late", saveTo: "store://late/bobs-late"),
             ["--results", "nonce", .. Job("head -c 9 /dev/urandom | base64")],
         ];
