@@ -172,6 +172,75 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         Assert.Matches(Report, (await swarm.RunAsync("campaign", "show", "last", "--output", "json")).Output);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task Results_in_the_watched_folder_fire_nothing_and_the_latest_firing_s_file_stays()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");
+        string folder = Path.Combine(swarm.Founder.StateFolder, "data", "in");
+        Directory.CreateDirectory(folder);
+        string template = swarm.Home.File("total.cs", $$"""
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            Campaign campaign = new("total");
+            var count = campaign.Step("count").Bash(
+                $"! grep -q old {Trigger.File} || test -e {{folder}}/total && cp {Trigger.File} {Out("total")}");
+            campaign.Transfer("keep", from: count.Retry(0).Output, to: "scope://in");
+            await campaign.DispatchAsync();
+            """);
+        (await swarm.RunAsync("trigger", "add", "sum", template, "--watch", "scope://in", "--settle", "100ms"))
+            .AssertSuccess();
+
+        // The first firing fails until the second has published its file.
+        File.WriteAllText($"{folder}/a", "old");
+        await WaitForCountsAsync(swarm, 1, "failed");
+        string first = (await swarm.JsonAsync("trigger", "list"))[0].GetProperty("lastFailed").GetString()!;
+        File.WriteAllText($"{folder}/b", "new");
+        await WaitForCampaignAsync(swarm, "sum", 2);
+        (await swarm.RunAsync("campaign", "retry", first)).AssertSuccess();
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(first, "scope")).State);
+
+        Assert.Equal("new", File.ReadAllText($"{folder}/total"));
+        Assert.Contains(
+            "file stays at", (await swarm.RunAsync("campaign", "show", first)).Output, StringComparison.Ordinal);
+
+        // Files fire in order, so the total would come before this one.
+        (await swarm.RunAsync("trigger", "update", "sum", template)).AssertSuccess();
+        await swarm.Founder.KillAsync();
+        await swarm.Founder.StartAsync();
+        File.WriteAllText($"{folder}/c", "last");
+        await WaitForCampaignAsync(swarm, "sum", 3);
+        Assert.Equal("last", File.ReadAllText($"{folder}/total"));
+        await WaitForCountsAsync(swarm, 3, "started");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_circle_is_reported_and_becomes_a_problem_once_it_turns()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");
+        string template = swarm.Home.File("circle.cs", """
+            using Swarm.Sdk;
+            Campaign campaign = new("circle");
+            campaign.Transfer("pass", from: Trigger.Files, to: args[0]);
+            await campaign.DispatchAsync();
+            """);
+        Task<CommandResult> AddAsync(string name, string next) => swarm.RunAsync(
+            "trigger", "add", name, template, "--watch", $"scope://{name}", "--settle", "100ms",
+            "--", $"scope://{next}");
+
+        Assert.DoesNotContain("circle that", (await AddAsync("one", "two")).AssertSuccess().Error);
+        Assert.Contains("'two' may be in a circle", (await AddAsync("two", "one")).AssertSuccess().Error);
+        Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("trigger", "list")).Error);
+
+        WriteSet(Path.Combine(swarm.Founder.StateFolder, "data"), "one", "a");
+        await Until.HoldsAsync(
+            async () => await swarm.RunAsync("status", "--output", "json") is { ExitCode: not 0 } status
+                && status.Output.Contains("is in a circle", StringComparison.Ordinal),
+            s_limit,
+            "the circle is a problem");
+    }
+
     private static void WriteSet(string folder, string name, params string[] files)
     {
         string set = Directory.CreateDirectory(Path.Combine(folder, name)).FullName;

@@ -9,7 +9,10 @@ using Swarm.Core.State.Triggers;
 
 namespace Swarm.Agent.Staging;
 
-/// <summary>Reports that a trigger's campaign has replaced different files at a destination.</summary>
+/// <summary>
+/// Reports that a trigger's campaign has replaced different files at a destination, and keeps it from replacing those
+/// of a later firing.
+/// </summary>
 /// <remarks>
 /// Below this agent's root the replaced file is compared. One in external storage or at a linked site is gone by then,
 /// so the manifests of the trigger's latest campaigns stand in for it.
@@ -30,6 +33,45 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         _latest.TryGetValue(trigger.Terms.Name, out (long AcceptedMicros, string What) latest)
         && latest.AcceptedMicros >= trigger.AddedMicros ? latest.What : null;
 
+    /// <summary>What an attempt needs to publish below this agent's root; null unless a trigger started it.</summary>
+    internal async ValueTask<FiringFiles?> FindFiringAsync(RunOrder order, CancellationToken cancellationToken)
+    {
+        CampaignId id = order.Activity.Campaign;
+        if (TriggerOf(order.Graph) is not { } trigger
+            || !DestinationIndex.DestinationsOf(order.Spec).Any(output => output is DataRef.At))
+        {
+            return null;
+        }
+
+        HeaderList headers = await reader.QueryAsync((core, _) => core.Queries.Headers, cancellationToken);
+        return headers.WithIdPrefix(id.Text).FirstOrDefault(one => one.Id == id) is { } own
+            ? new FiringFiles(trigger, own, headers, fabric.Owners) : null;
+    }
+
+    /// <summary>The files that an attempt must not upload, because a later firing has uploaded others there.</summary>
+    internal async Task<(DataRef Output, string Below)[]> FindNewerUploadsAsync(
+        RunOrder order, OutputManifest outputs, CancellationToken cancellationToken)
+    {
+        DataRef[] urls = [.. DestinationIndex.DestinationsOf(order.Spec).Where(output => output is DataRef.Uri)];
+        if (TriggerOf(order.Graph) is null || urls.Length == 0)
+        {
+            return [];
+        }
+
+        (long acceptedMicros, _, Result[] others) =
+            await reader.QueryAsync((core, _) => Read(core.Queries, order, withOthers: true), cancellationToken);
+        Dictionary<string, Digest> newer =
+            await FilesOfAsync(others.Where(one => one.AcceptedMicros > acceptedMicros), cancellationToken);
+        IReadOnlyList<OutputFile> files = newer.Count == 0 ? [] : await ListAsync(outputs, cancellationToken);
+        return
+        [
+            .. from url in urls
+               from file in DestinationIndex.FilesOf(url, files)
+               where newer.GetValueOrDefault(file.Key, file.Digest) != file.Digest
+               select (url, file.Key[DestinationIndex.KeyOf(url).Length..].TrimStart('/')),
+        ];
+    }
+
     /// <summary>The warning for an attempt whose outputs are at their destinations; empty for none.</summary>
     /// <param name="publication">What it changed at this agent; null if it ran at a linked site.</param>
     internal async Task<string> ReportAsync(
@@ -43,7 +85,7 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         bool IsRemote(DataRef output) => publication is null || output is DataRef.Uri;
         DataRef[] destinations = [.. DestinationIndex.DestinationsOf(order.Spec)];
         bool hasRemote = destinations.Any(IsRemote);
-        if (!hasRemote && publication is not { Replaced.Count: > 0 })
+        if (!hasRemote && publication is { Replaced.Count: 0, Yielded.Count: 0 } or null)
         {
             return "";
         }
@@ -54,13 +96,20 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         Dictionary<string, Digest> theirs =
             await FilesOfAsync(others.Where(one => IsRemote(one.Output)), cancellationToken);
         IReadOnlyList<OutputFile> files = await ListAsync(outputs, cancellationToken);
-        List<string> replaced = [];
+        Dictionary<string, Digest> newer = await FilesOfAsync(
+            others.Where(one => one.Output is DataRef.Uri && one.AcceptedMicros > acceptedMicros), cancellationToken);
+        (List<string> replaced, List<string> yielded) = ([], []);
         foreach (DataRef output in destinations)
         {
             foreach ((string key, Digest digest) in DestinationIndex.FilesOf(output, files))
             {
                 string name = NameOf(output, key);
-                if (!ours.ContainsKey(name) && (IsRemote(output)
+                if (publication is not null
+                    && (publication.Yielded.Contains(key) || newer.GetValueOrDefault(name, digest) != digest))
+                {
+                    yielded.Add(name);
+                }
+                else if (!ours.ContainsKey(name) && (IsRemote(output)
                     ? theirs.GetValueOrDefault(name, digest) != digest
                     : await HasReplacedOtherAsync(publication!, key, digest, cancellationToken)))
                 {
@@ -69,11 +118,20 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
             }
         }
 
-        return replaced.Count == 0 ? "" : Report(trigger, order.Activity.Campaign, acceptedMicros, replaced);
+        string[] warnings =
+        [
+            yielded.Count == 0 ? "" : $"a later firing's file stays at {Describe(yielded)}",
+            replaced.Count == 0 ? "" : Report(trigger, order.Activity.Campaign, acceptedMicros, replaced),
+        ];
+        return yielded.Count + replaced.Count == 0 ? ""
+            : string.Join("; ", warnings.Where(one => one.Length > 0).Append(Remedy));
     }
 
     private static string? TriggerOf(CampaignGraph graph) =>
         graph.Settings.Metadata.GetValueOrDefault(TriggerInputs.NameKey);
+
+    private static string Describe(List<string> names) => $"'{Printable.Of(DataRef.Redact(names[0]), 200)}'"
+        + (names.Count > 1 ? $" (and {names.Count - 1} more)" : "");
 
     private static string NameOf(DataRef output, string key) => output is DataRef.At at ? $"{at.Place}://{key}" : key;
 
@@ -105,7 +163,7 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
                where new ActivityId(campaign.Graph.Id, other.Activity) != order.Activity
                let state = campaign.Activity(other.Activity)
                where state is { State: ActivityState.Completed, Outputs: not null }
-               select new Result(other.Output, state.Outputs!),
+               select new Result(other.Output, state.Outputs!, campaign.AcceptedMicros),
         ];
     }
 
@@ -126,11 +184,10 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
 
     private string Report(string trigger, CampaignId campaign, long acceptedMicros, List<string> replaced)
     {
-        string what = $"replaced a different file at '{Printable.Of(DataRef.Redact(replaced[0]), 200)}'"
-            + (replaced.Count > 1 ? $" (and {replaced.Count - 1} more)" : "");
+        string what = $"replaced a different file at {Describe(replaced)}";
         _latest[trigger] = (acceptedMicros, $"campaign {campaign} {what}");
         Log.Overwrote(logger, trigger, campaign, what);
-        return $"it {what}; {Remedy}";
+        return $"it {what}";
     }
 
     // The first result that has a path counts.
@@ -138,7 +195,7 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         IEnumerable<Result> results, CancellationToken cancellationToken)
     {
         Dictionary<string, Digest> files = new(StringComparer.Ordinal);
-        foreach ((DataRef output, OutputManifest manifest) in results)
+        foreach ((DataRef output, OutputManifest manifest, _) in results)
         {
             foreach ((string key, Digest digest) in
                 DestinationIndex.FilesOf(output, await ListAsync(manifest, cancellationToken)))
@@ -163,5 +220,5 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         }
     }
 
-    private sealed record Result(DataRef Output, OutputManifest Manifest);
+    private sealed record Result(DataRef Output, OutputManifest Manifest, long AcceptedMicros);
 }

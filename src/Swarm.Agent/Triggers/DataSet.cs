@@ -24,6 +24,9 @@ internal sealed record DataSet(string Key, TriggerFile[] Files)
     /// <summary>Whether one of its files changed after its marker.</summary>
     internal bool HasLateFiles { get; init; }
 
+    /// <summary>A folder's mark with the trigger's own files, as releases up to 0.4.0 stored it.</summary>
+    internal ulong? WholeMark { get; init; }
+
     internal bool IsUsable => Missing is null && Fault is null;
 
     private long ChangedNanos { get; } = Files.Length == 0 ? 0 : Files.Max(file => file.ChangedNanos);

@@ -5,6 +5,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Triggers;
@@ -12,7 +13,9 @@ namespace Swarm.Agent.Triggers;
 /// <summary>Groups what is in a watched folder into data sets, whether or not they have fired.</summary>
 /// <param name="terms">The trigger's terms.</param>
 /// <param name="folder">The folder's real path.</param>
-internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
+/// <param name="findOwn">Gives the record of a file that the trigger's campaigns published at a real path.</param>
+internal sealed partial class DataSetFinder(
+    TriggerTerms terms, string folder, Func<string, FileStat, OwnedFile?> findOwn)
 {
     /// <summary>The fault of a file or folder that the agent may not read.</summary>
     internal const string Unreadable = "it cannot be read; make it readable for the agent's user";
@@ -40,6 +43,12 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
     /// <summary>The key of the set that a path would belong to; null for none.</summary>
     internal string? KeyOf(string path)
     {
+        // A pattern for hidden files would match those that the agent is publishing.
+        if (path.Contains(AgentFolders.Hidden, StringComparison.Ordinal) && AgentFolders.IsOwn(path))
+        {
+            return null;
+        }
+
         if (_suffixes.Length > 0)
         {
             string? suffix = _suffixes.Where(end => Ends(path, end)).MaxBy(end => end.Length);
@@ -50,6 +59,9 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
         string? key = (_takesFolders ? RefPath.WithFolders(path) : [path]).LastOrDefault(IsMatch);
         return key is null || _temporary.Any(end => Ends(key, end)) ? null : key;
     }
+
+    /// <summary>Whether a path is a file that the trigger's own campaigns have published.</summary>
+    internal bool IsOwn(string path) => Stat(path) is { } stat && findOwn(RefPath.Join(folder, path), stat) is not null;
 
     /// <summary>Whether a path is a folder in which there can be sets. Links are not followed.</summary>
     internal bool MayHoldSets(string path) => MayMatchBelow(path) && Stat(path) is { IsFolder: true };
@@ -123,7 +135,10 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
 
     // The mark leaves out the change time, so that a new permission or a hard link does not make a file new.
     private static TriggerFile Describe(string path, FileStat stat) =>
-        new(path, stat.ChangedNanos, Hash($"{stat.SizeBytes} {stat.WrittenNanos} {path}"));
+        new(path, stat.ChangedNanos, MarkOf(path, stat.SizeBytes, stat.WrittenNanos));
+
+    private static ulong MarkOf(string path, long sizeBytes, long writtenNanos) =>
+        Hash($"{sizeBytes} {writtenNanos} {path}");
 
     private static DataSet Skipped(string path, FileStat stat, string why) =>
         new(path, [Describe(path, stat)]) { Fault = why };
@@ -182,7 +197,7 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
         return files.Count == 0 ? null : new DataSet(stem, [.. files]) { Missing = missing };
     }
 
-    private DataSet ExamineFolder(string key, FileStat stat)
+    private DataSet? ExamineFolder(string key, FileStat stat)
     {
         try
         {
@@ -203,15 +218,29 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
         }
     }
 
-    // A folder's mark is a sum, which does not depend on the order of the listing.
-    private DataSet Summarize(string key, FileStat stat, IEnumerable<FoundFile> files)
+    // A folder's mark is a sum, which does not depend on the order of the listing. The trigger's own files do not
+    // change it: one of them counts as the file that it replaced, or not at all.
+    private DataSet? Summarize(string key, FileStat stat, IEnumerable<FoundFile> files)
     {
-        (ulong mark, long changedNanos, bool isEmpty) = (Hash(key + "/"), 0, true);
+        (ulong mark, long changedNanos, bool isEmpty, bool hasOwn) = (Hash(key + "/"), 0, true, false);
+        ulong wholeMark = mark;
         TriggerFile? marker = null;
         string? missing = null;
         foreach (FoundFile found in files)
         {
             TriggerFile file = Describe(RefPath.Join(key, found.RelativePath), found.Stat);
+            wholeMark = unchecked(wholeMark + (found.RelativePath == _marker ? 0 : file.Mark));
+            if (findOwn(found.Path, found.Stat) is { } own)
+            {
+                hasOwn = true;
+                if (own.Original is not var (sizeBytes, writtenNanos))
+                {
+                    continue;
+                }
+
+                file = new TriggerFile(file.Path, 0, MarkOf(file.Path, sizeBytes, writtenNanos));
+            }
+
             (changedNanos, isEmpty) = (Math.Max(changedNanos, file.ChangedNanos), false);
             if (found.RelativePath == _marker)
             {
@@ -233,8 +262,9 @@ internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
 
         TriggerFile whole =
             new(key, Math.Max(changedNanos, stat.ChangedNanos), mark) { MarkerMark = marker?.Mark ?? 0 };
-        return new DataSet(key, [whole])
+        return isEmpty && hasOwn ? null : new DataSet(key, [whole])
         {
+            WholeMark = wholeMark,
             Missing = isEmpty ? "it has no files" : missing,
             HasLateFiles = changedNanos > marker?.ChangedNanos,
         };

@@ -9,12 +9,14 @@ namespace Swarm.Agent.Triggers;
 /// <summary>Follows a trigger's folder, and keeps the journal of its fired files in step with the log.</summary>
 /// <param name="journal">The path of the trigger's <see cref="FiredFiles"/>.</param>
 /// <param name="findFolder">Gives the folder's real path; null while it does not exist.</param>
+/// <param name="owners">Tells which files the trigger's own campaigns have published.</param>
 /// <param name="digests">Hashes the files that fire.</param>
 /// <param name="time">Measures how long files are unchanged.</param>
 /// <param name="onHeld">Called once with the path and the reason of each skipped or incomplete set.</param>
 internal sealed class FolderWatcher(
     string journal,
     Func<TriggerRecord, string?> findFolder,
+    FileOwners owners,
     FileDigestCache digests,
     TimeProvider time,
     Action<string, string> onHeld) : IDisposable
@@ -59,7 +61,10 @@ internal sealed class FolderWatcher(
 
         if (Problem is null)
         {
-            _finder ??= new DataSetFinder(trigger.Terms, folder!);
+            _finder ??= new DataSetFinder(
+                trigger.Terms,
+                folder!,
+                (path, stat) => owners.FindOfTrigger(path, stat, trigger.Terms.Name, trigger.Owner.Name));
             string[] changes = takeChanges(folder!, _finder.IsRecursive);
             FiredFiles fired = CatchUp(trigger, cancellationToken);
             _pending ??= new PendingSets(trigger.Terms, _finder, fired, time);

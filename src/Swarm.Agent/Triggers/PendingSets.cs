@@ -137,13 +137,19 @@ internal sealed class PendingSets(TriggerTerms terms, DataSetFinder finder, Fire
         _sets.TryGetValue(set.Key, out PendingSet? known) && known.Set.IsSameAs(set)
             ? known : new PendingSet(set, time.GetTimestamp());
 
-    private bool IsDone(DataSet set) =>
-        set.Files.Length > 0 && set.Files.All(file => file.GetMarks().All(fired.Contains));
+    private bool IsDone(DataSet set) => set.Files.Length > 0 && set.Files.All(HasFired);
+
+    private bool HasFired(TriggerFile file) => file.GetMarks().All(fired.Contains);
+
+    // The trigger's own files are nothing new. The mark of a folder leaves them out already.
+    private bool HasNothingNew(DataSet set) => set.WholeMark is { } mark
+        ? IsDone(set) || HasFired(set.Files[0] with { Mark = mark })
+        : set.Files.Length > 0 && set.Files.All(file => HasFired(file) || finder.IsOwn(file.Path));
 
     // Null if the trigger is done with the set; otherwise the set, with the reason if it has to be skipped.
     private DataSet? Unfired(DataSet? found)
     {
-        if (found is null || IsDone(found)
+        if (found is null || HasNothingNew(found)
             || (Rights is null ? found : OwnerView.Of(found, finder.Folder, Rights)) is not { } set)
         {
             return null;

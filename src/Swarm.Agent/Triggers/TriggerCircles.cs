@@ -181,7 +181,7 @@ internal static partial class TriggerCircles
 
         internal TriggerRecord Trigger => trigger;
 
-        private DataSetFinder Finder => field ??= new(trigger.Terms, "");
+        private DataSetFinder Finder => field ??= new(trigger.Terms, "", (_, _) => null);
 
         internal bool Overlaps(DataRef.At place) => place.IsAbsolute == _folder.IsAbsolute
             && (RefPath.IsWithin(place.Path, _folder.Path) || RefPath.IsWithin(_folder.Path, place.Path))

@@ -91,6 +91,7 @@ internal sealed class TriggerRunner(
     private FolderWatcher? WatcherOf(TriggerRecord trigger) => trigger.Terms.Folder is not { } folder ? null : new(
         Path.Combine(_journals, KeyOf(trigger)),
         current => _files.Find(folder, current.Owner),
+        fabric.Owners,
         fabric.Outside,
         time,
         (path, why) => Log.FileSkipped(logger, trigger.Terms.Name, Printable.Of(path, 200), Printable.Of(why, 400)));

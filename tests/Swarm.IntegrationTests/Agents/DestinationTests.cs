@@ -202,6 +202,31 @@ public sealed class DestinationTests
         Assert.Empty(await WarningOf("beta", "echo 2 > b"));
     }
 
+    [RequiresTool("nats-server", "rsync")]
+    public async Task An_earlier_firing_that_ends_last_leaves_the_upload_of_a_later_one()
+    {
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await StartAsync(host);
+        CampaignSettings fired = new() { Metadata = new Dictionary<string, string> { ["trigger"] = "runs" } };
+        CampaignGraph Firing(string agent, string line) =>
+            CampaignGraph.Create(CampaignId.New(), "test", [Uploading("up", line, host).On(agent)], [], fired);
+        string gate = Path.Combine(host.Data, "gate");
+        CampaignGraph earlier = Firing("alpha", $"until [ -e '{gate}' ]; do sleep 0.05; done; echo 1 | tee total own");
+        CampaignGraph later = Firing("beta", "echo 2 > total");
+
+        Task<CampaignQueries> first = swarm["alpha"].RunAsync(earlier);
+        await Until.HoldsAsync(
+            () => swarm["alpha"].QueryAsync(core => core.Queries.Find(earlier.Id) is not null),
+            TimeSpan.FromMinutes(1),
+            "the earlier firing is accepted");
+        await swarm["beta"].RunAsync(later);
+        await File.WriteAllTextAsync(gate, "");
+
+        Assert.Empty((await first).RootCauseMessage);
+        Assert.Equal("2\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/total")));
+        Assert.Equal("1\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/own")));
+    }
+
     private static async Task<LiveSwarm> StartAsync(RsyncHost host)
     {
         LiveSwarm swarm = await LiveSwarm.StartAsync();

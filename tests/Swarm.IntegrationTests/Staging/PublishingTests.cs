@@ -96,7 +96,7 @@ public sealed class PublishingTests : IAsyncLifetime
         PublishItem item = new("shelf", "a", (await _site.Store.ImportAsync([1], default)).ToString(), false);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await _site.Staging.Publisher
-            .PublishAsync([item], _site.Root, Orders.Single(Shelving("make", "")), new CancellationToken(true)));
+            .PublishAsync([item], _site.Root, Orders.Single(Shelving("make", "")), null, new CancellationToken(true)));
 
         Assert.Equal(["a=accepted"], Shelf());
     }

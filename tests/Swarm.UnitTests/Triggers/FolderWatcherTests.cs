@@ -29,6 +29,8 @@ public sealed class FolderWatcherTests : IDisposable
 
     private string Journal => Path.Combine(_root, "journal");
 
+    private FileOwners Owners { get => field ??= new(new AgentFolders(_root)); set; }
+
     public void Dispose()
     {
         _watcher.Dispose();
@@ -362,6 +364,36 @@ public sealed class FolderWatcherTests : IDisposable
         Assert.Equal(["private"], Fire());
     }
 
+    [Theory]
+    [InlineData("**/*.a", null, "", "r/s.a")]
+    [InlineData("**/*", null, ".a,.b", "r/s.a r/s.b")]
+    [InlineData("*", "", "", "r")]
+    [InlineData("*", "s.b", "", "r")]
+    public void The_files_of_a_trigger_s_own_campaigns_do_not_fire_it(
+        string pattern, string? marker, string suffixes, string expected)
+    {
+        Begin(TriggerSamples.Folder with
+        {
+            Pattern = pattern,
+            Sets = marker is null && suffixes.Length == 0 ? null : new(marker ?? "", suffixes, 0),
+        });
+        Write("r/s.a", "r/s.b");
+        Assert.Equal(expected.Split(' '), Fire());
+
+        Publish("frames-1-0000000a", "r/s.a", "r/out/t.a", "r/out/t.b", "new/s.a", "new/s.b", "half/s.a");
+        Assert.Empty(Fire());
+        _watcher.Dispose();
+        Owners = new(new AgentFolders(_root));
+        Restart();
+        Assert.Empty(Fire());
+        Assert.Equal(0, _watcher.Backlog!.Skipped.Count + _watcher.Backlog.Incomplete.Count);
+
+        Write("r/s.a", "r/s.b");
+        Assert.Equal(expected.Split(' '), Fire());
+        Publish("frames-2-1-0000000a", "new/s.a", "new/s.b");
+        Assert.StartsWith("new", Fire()[0], StringComparison.Ordinal);
+    }
+
     private void Bash(string script)
     {
         using Process bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { WorkingDirectory = Folder })!;
@@ -375,8 +407,22 @@ public sealed class FolderWatcherTests : IDisposable
         Restart();
     }
 
-    private void Restart() => _watcher =
-        new FolderWatcher(Journal, _ => Folder, new FileDigestCache(), _time, (path, _) => _skipped.Add(path));
+    private void Restart() => _watcher = new FolderWatcher(
+        Journal, _ => Folder, Owners, new FileDigestCache(), _time, (path, _) => _skipped.Add(path));
+
+    private void Publish(string campaign, params string[] paths)
+    {
+        foreach (string path in paths.Select(path => Path.Combine(Folder, path)))
+        {
+            FileStat? before = FileCalls.Stat(path, follow: false);
+            Write(path);
+            OwnedFile file = OwnedFile.Of(
+                FileOwner.Of(_trigger.Owner, CampaignId.Parse(campaign)),
+                Digest.Of(File.ReadAllBytes(path)),
+                FileCalls.Stat(path, follow: false)!.Value);
+            Owners.Add([(path, file with { Original = before is { } old ? (old.SizeBytes, old.WrittenNanos) : null })]);
+        }
+    }
 
     private void Write(params string[] paths)
     {

@@ -62,10 +62,12 @@ internal sealed class PublishStage(AttemptScope attempt)
                     succeeded.Outputs, () => ClaimAsync(succeeded.Outputs, cancellationToken), cancellationToken);
             }
 
+            FiringFiles? firing = Services.Destinations is { } destinations
+                ? await destinations.Overwrites.FindFiringAsync(attempt.Order, cancellationToken) : null;
             await WhileHeldAsync(
                 succeeded.Outputs,
                 async () => publication = await Services.Staging.Publisher.PublishAsync(
-                    result.Items, attempt.Workspace.Root, attempt.Order, cancellationToken),
+                    result.Items, attempt.Workspace.Root, attempt.Order, firing, cancellationToken),
                 cancellationToken);
             if (Services.Destinations is { } guard && publication is not null)
             {
@@ -174,6 +176,8 @@ internal sealed class PublishStage(AttemptScope attempt)
 
     private async Task<IReadOnlySet<(DataRef Output, string Below)>?> ClaimAsync(
         OutputManifest manifest, CancellationToken cancellationToken) =>
-        Services.Destinations is { } guard
-            ? await guard.ClaimAsync(attempt.Order, manifest, ActivityState.StagingIn, cancellationToken) : null;
+        Services.Destinations is not { } guard ? null
+        : (await guard.ClaimAsync(attempt.Order, manifest, ActivityState.StagingIn, cancellationToken))
+            .Concat(await guard.Overwrites.FindNewerUploadsAsync(attempt.Order, manifest, cancellationToken))
+            .ToHashSet();
 }

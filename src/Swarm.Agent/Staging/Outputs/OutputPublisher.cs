@@ -62,7 +62,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
     {
         if (PublishItem.Read(runFolder) is [{ PrecedesResult: false }, ..] items)
         {
-            (await PublishAsync(items, runFolder, null, cancellationToken)).Confirm();
+            (await PublishAsync(items, runFolder, null, null, cancellationToken)).Confirm();
         }
     }
 
@@ -70,10 +70,15 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
     /// <param name="items">The outputs.</param>
     /// <param name="runFolder">The attempt's workspace.</param>
     /// <param name="order">The attempt; null if its result was accepted before this process started.</param>
+    /// <param name="firing">The files of its trigger's other firings; null if no trigger started its campaign.</param>
     /// <param name="cancellationToken">Canceled when the attempt is closed. It then replaces no file.</param>
     /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
     internal async ValueTask<Publication> PublishAsync(
-        IReadOnlyList<PublishItem> items, string runFolder, RunOrder? order, CancellationToken cancellationToken)
+        IReadOnlyList<PublishItem> items,
+        string runFolder,
+        RunOrder? order,
+        FiringFiles? firing,
+        CancellationToken cancellationToken)
     {
         Publication publication = new(_pending, runFolder);
         List<PreparedOutput> prepared = [];
@@ -95,7 +100,8 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             await PrepareFilesAsync(prepared, failed => current = failed, cancellationToken);
             await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
-            rights.Record(order, prepared);
+            YieldToNewer(prepared, firing, publication);
+            rights.Record(order, prepared, firing);
             lock (_pending.Gate)
             {
                 // The core closes an attempt before it starts the next one, so a closed one cannot get past this.
@@ -104,7 +110,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
                 foreach (PreparedOutput output in prepared)
                 {
                     current = output.Name;
-                    Commit(output, yielded, publication, confined);
+                    Commit(output, yielded, publication, confined, firing);
                 }
 
                 superseded.ForEach(publication.Remove);
@@ -302,8 +308,27 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         return superseded;
     }
 
+    // Such files are dropped before they are recorded, because many records would displace that of the file that stays.
+    private static void YieldToNewer(List<PreparedOutput> prepared, FiringFiles? firing, Publication publication)
+    {
+        foreach (PreparedOutput.Entry file in
+            prepared.Where(output => output.NewFolder is null).SelectMany(output => output.Files))
+        {
+            if (file.Temporary is { } temporary && firing?.HasNewer(file.Path) == true)
+            {
+                FileCalls.TryDelete(temporary);
+                file.Temporary = null;
+                publication.Yielded.Add(file.Item.Target);
+            }
+        }
+    }
+
     private void Commit(
-        PreparedOutput output, IReadOnlySet<string> yielded, Publication publication, FileRights? confined)
+        PreparedOutput output,
+        IReadOnlySet<string> yielded,
+        Publication publication,
+        FileRights? confined,
+        FiringFiles? firing)
     {
         if (output.NewFolder is { } folder && FileCalls.TryRename(folder, output.Path))
         {
@@ -325,6 +350,10 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             if (item.IsDirectory)
             {
                 MakeFolder(target);
+            }
+            else if (temporary is not null && firing?.HasNewer(target) == true)
+            {
+                publication.Yielded.Add(item.Target);
             }
             else if (temporary is not null && !(yielded.Contains(item.Target) && File.Exists(target)))
             {

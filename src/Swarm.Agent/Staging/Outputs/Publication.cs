@@ -20,6 +20,9 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     /// </summary>
     internal IReadOnlyDictionary<string, (string Backup, long ChangedNanos)> Replaced => _replaced;
 
+    /// <summary>The paths below the agent's root at which it left the file of a later firing of its trigger.</summary>
+    internal HashSet<string> Yielded { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Notes which of a folder and its ancestors do not exist yet.</summary>
     internal void NoteNewFolders(string folder)
     {

@@ -21,9 +21,12 @@ internal sealed class PublicationRights(FileAccessRules access, RealPathGuard gu
         return rights;
     }
 
-    /// <summary>Records the files that wait under temporary names. One that stays as it is keeps its owner.</summary>
+    /// <summary>
+    /// Records the files that wait under temporary names. One that stays as it is keeps its owner, but passes to the
+    /// later of a trigger's firings.
+    /// </summary>
     /// <exception cref="IOException">The record cannot be written.</exception>
-    internal void Record(RunOrder? order, IEnumerable<PreparedOutput> outputs)
+    internal void Record(RunOrder? order, IEnumerable<PreparedOutput> outputs, FiringFiles? firing)
     {
         if (order is null)
         {
@@ -35,11 +38,25 @@ internal sealed class PublicationRights(FileAccessRules access, RealPathGuard gu
             from output in outputs
             where IsShared(output.Name)
             from file in output.Files
-            where file.Temporary is not null
-            let stat = FileCalls.Stat(file.Temporary!, follow: false) ?? throw new FileNotFoundException()
-            select (
-                output.NewFolder is null ? file.Path : Path.Combine(output.Path, file.Item.Below),
-                OwnedFile.Of(owner, OutputPublisher.DigestOf(file.Item), stat)));
+            where !file.Item.IsDirectory
+            let path = output.NewFolder is null ? file.Path : Path.Combine(output.Path, file.Item.Below)
+            let owned = Describe(file, path, owner, firing)
+            where owned is not null
+            select (path, owned));
+    }
+
+    private static OwnedFile? Describe(PreparedOutput.Entry file, string path, FileOwner owner, FiringFiles? firing)
+    {
+        if (file.Temporary is null)
+        {
+            return firing?.FindEarlier(path) is { } earlier ? earlier with { Owner = owner } : null;
+        }
+
+        FileStat stat = FileCalls.Stat(file.Temporary, follow: false) ?? throw new FileNotFoundException();
+        return OwnedFile.Of(owner, OutputPublisher.DigestOf(file.Item), stat) with
+        {
+            Original = firing?.OriginalAt(path),
+        };
     }
 
     private static bool IsShared(string path) => !RefPath.IsWithin(path, RefPath.Campaigns);

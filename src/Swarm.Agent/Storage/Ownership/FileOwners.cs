@@ -28,21 +28,23 @@ internal sealed class FileOwners(AgentFolders folders)
     /// <summary>Who published the file at a real path; null if no campaign did, or it has changed since.</summary>
     /// <remarks>It hashes a file that has a recorded size but another inode or time, as after a restore.</remarks>
     /// <exception cref="IOException">The journal or the file cannot be read.</exception>
-    internal FileOwner? Find(string realPath, FileStat stat)
+    internal FileOwner? Find(string realPath, FileStat stat) => FindVersion(realPath, stat)?.Owner;
+
+    /// <summary>The record of a file if a campaign of a user's trigger published it; otherwise null.</summary>
+    /// <exception cref="IOException">The journal cannot be read.</exception>
+    internal OwnedFile? FindOfTrigger(string realPath, FileStat stat, string trigger, string user)
     {
-        if (!stat.IsFile || Locate(realPath) is not var (journal, key))
+        try
         {
+            return FindVersion(realPath, stat) is { } file && file.Owner.Name == user
+                && TriggerFirings.NumberOf(trigger, file.Owner.Campaign) is not null ? file : null;
+        }
+        catch (Exception failure) when (
+            failure is IOException or UnauthorizedAccessException && !FileCalls.MayRead(realPath))
+        {
+            // It has vanished, or somebody has closed it to the agent.
             return null;
         }
-
-        OwnedFile[] versions;
-        lock (_gate)
-        {
-            versions = [.. Load(journal).GetValueOrDefault(key, []).Where(one => one.SizeBytes == stat.SizeBytes)];
-        }
-
-        return (versions.LastOrDefault(one => one.IsUntouched(stat))
-            ?? versions.LastOrDefault(one => one.Content == Hash(realPath, key, stat)))?.Owner;
     }
 
     /// <summary>Records files by the real paths that they have or are about to get.</summary>
@@ -76,6 +78,23 @@ internal sealed class FileOwners(AgentFolders folders)
 
     private static byte[] Encode(IEnumerable<(Digest Key, OwnedFile File)> files) =>
         Encoding.UTF8.GetBytes(string.Concat(files.Select(one => one.File.Format(one.Key))));
+
+    private OwnedFile? FindVersion(string realPath, FileStat stat)
+    {
+        if (!stat.IsFile || Locate(realPath) is not var (journal, key))
+        {
+            return null;
+        }
+
+        OwnedFile[] versions;
+        lock (_gate)
+        {
+            versions = [.. Load(journal).GetValueOrDefault(key, []).Where(one => one.SizeBytes == stat.SizeBytes)];
+        }
+
+        return versions.LastOrDefault(one => one.IsUntouched(stat))
+            ?? versions.LastOrDefault(one => one.Content == Hash(realPath, key, stat));
+    }
 
     // The paths are relative, so that the records survive a move of the root.
     private (string Journal, Digest Key)? Locate(string realPath)
