@@ -16,6 +16,7 @@ public sealed class ColleagueTests
         await using SharedFacility facility = await StartAsync();
         facility.Write("runs/1/out", "the only copy", "444");
         facility.Write("incoming/first", "");
+        Directory.CreateSymbolicLink($"{facility.Root}/alias", "incoming");
         (await facility[Operator].RunAsync(
             ["trigger", "add", "--watch", "store://incoming", "reduce", .. Job("true", input: "trigger")]))
             .AssertSuccess();
@@ -24,13 +25,14 @@ public sealed class ColleagueTests
             facility["ann"].RunAsync(["campaign", "run", .. Job($"echo {text}", saveTo: $"store://{folder}")]);
 
         CommandResult replacing = await SaveAsync("cleaned", "runs/1");
-        CommandResult feeding = await SaveAsync("cleaned", "incoming/deep");
+        (await SaveAsync("cleaned", "incoming/deep")).AssertRefused(ExitCode.NotAllowed, "watches 'store://incoming'");
+        CommandResult feeding = await SaveAsync("cleaned", "alias/deep");
         (await SaveAsync("first", "runs/1/ann")).AssertSuccess();
         (await SaveAsync("second", "runs/1/ann")).AssertSuccess();
 
         Assert.Equal((ExitCode.Failed, ExitCode.Failed), (replacing.ExitCode, feeding.ExitCode));
         Assert.Contains("'runs/1/out' exists, and user ann may replace only", replacing.Output + replacing.Error);
-        Assert.Contains("another user's trigger watches", feeding.Output + feeding.Error);
+        Assert.Contains("another user's trigger watches 'incoming'", feeding.Output + feeding.Error);
         Assert.Equal("the only copy", File.ReadAllText($"{facility.Root}/runs/1/out"));
         Assert.Equal("second\n", File.ReadAllText($"{facility.Root}/runs/1/ann/out"));
         Assert.False(Path.Exists($"{facility.Root}/incoming/deep"));

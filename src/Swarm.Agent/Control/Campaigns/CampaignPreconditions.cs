@@ -44,6 +44,7 @@ internal static class CampaignPreconditions
         }
 
         RequireKeepers(graph, owner, reading);
+        WatchedFolderCheck.Require(graph, owner, reading);
         if (graph.Settings.ResumeFrom is { } id)
         {
             RequireResumable(id, owner, reading);

@@ -27,9 +27,7 @@ internal sealed class FileAccessRules(
 
         await earlier.RecordAsync(cancellationToken);
         string[] watched = !reader.IsRunning ? [] : await reader.QueryAsync(
-            (core, _) => core.Queries.Triggers.All.Where(trigger => trigger.Owner.Name != user.Name)
-                .Select(trigger => trigger.Terms.Folder).OfType<DataRef.At>()
-                .Where(folder => folder.Place.Agent == self.Text)
+            (core, _) => core.Queries.Triggers.FoldersOfOthers(user).Where(folder => folder.Place.Agent == self.Text)
                 .Select(folder => folder.IsAbsolute ? "/" + folder.Path : folder.Path).ToArray(),
             cancellationToken);
 

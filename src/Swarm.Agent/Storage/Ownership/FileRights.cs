@@ -22,6 +22,12 @@ internal sealed class FileRights(
 
     private readonly Dictionary<string, int> _modes = new(StringComparer.Ordinal);
 
+    /// <summary>The refusal of a destination in a folder that another user watches.</summary>
+    internal static SwarmException Watched(CampaignOwner user, string path, string folder) => Refusal(
+        user,
+        $"nothing can be added at '{path}', because another user's trigger watches '{folder}'",
+        "publish elsewhere, or ask an operator to");
+
     /// <summary>The user's own files at and below a real path, and those of the operator.</summary>
     /// <exception cref="SwarmException">One of the operator's is closed to others.</exception>
     internal ReadableFiles List(string start)
@@ -80,9 +86,7 @@ internal sealed class FileRights(
 
         if (Array.Find(watched, folder => RefPath.IsWithin(path, folder)) is { } folder)
         {
-            throw Refusal(
-                $"'{Shown(path)}' is in '{Shown(folder)}', which another user's trigger watches",
-                "publish elsewhere, or ask an operator to");
+            throw Watched(user, Shown(path), Shown(folder));
         }
 
         if (FileCalls.Stat(path, follow: false) is { IsFolder: false } there
@@ -132,6 +136,8 @@ internal sealed class FileRights(
     private string Shown(string path) => Printable.Of(
         path == roots[0] ? "." : RefPath.IsWithin(path, roots[0]) ? path[(roots[0].Length + 1)..] : path, 200);
 
-    private SwarmException Refusal(string why, string remedy) =>
+    private SwarmException Refusal(string why, string remedy) => Refusal(user, why, remedy);
+
+    private static SwarmException Refusal(CampaignOwner user, string why, string remedy) =>
         new(ErrorCode.NotAllowed, $"{why}; {remedy} add the folder to 'data' in an 'allow' rule for {user.Name}");
 }
