@@ -15,9 +15,14 @@ internal static class WatchedFolderCheck
     {
         foreach (DataRef.At folder in owner.IsConfined ? queries.Triggers.FoldersOfOthers(owner) : [])
         {
-            IEnumerable<AllowRule> rules = queries.View.MembersAt(folder.Place)
-                .SelectMany(member => member.Capabilities.Allow.Rules)
-                .Where(rule => rule.Data.Count > 0 && rule.AppliesTo(owner));
+            // The rules of an agent that is away are not known.
+            if (queries.View.Find(AgentId.Parse(folder.Place.Agent!)) is not { } holder)
+            {
+                continue;
+            }
+
+            IEnumerable<AllowRule> rules =
+                holder.Capabilities.Allow.Rules.Where(rule => rule.Data.Count > 0 && rule.AppliesTo(owner));
             if (graph.Activities.SelectMany(one => one.WithBodies()).SelectMany(one => one.Outputs).OfType<DataRef.At>()
                 .FirstOrDefault(at => at.Place == folder.Place && !folder.IsAbsolute
                     && RefPath.IsWithin(at.Path, folder.Path) && !rules.Any(rule => rule.MayUse(at.Path))) is { } found)
