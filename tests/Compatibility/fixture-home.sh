@@ -13,13 +13,18 @@ state=$XDG_STATE_HOME/swarm/alpha
 cd "$home"
 declare -A agents
 
-# An agent's children are its broker and the process groups of its activities.
+# Like a power cut: the broker, the keeper and the programs get no time to react to the agent's end.
 kill_agent() {
-  local children child
-  children=$(pgrep -P "${agents[$1]}" || true)
-  kill -9 "${agents[$1]}" 2>/dev/null || true
-  for child in $children; do kill -9 -- "-$child" 2>/dev/null || kill -9 "$child" 2>/dev/null || true; done
+  local processes
+  mapfile -t processes < <(descendants "${agents[$1]}")
+  kill -STOP "${processes[@]}" 2>/dev/null || true
+  kill -9 "${processes[@]}" 2>/dev/null || true
   unset "agents[$1]"
+}
+descendants() {
+  local child
+  echo "$1"
+  for child in $(pgrep -P "$1"); do descendants "$child"; done
 }
 cleanup() {
   for name in "${!agents[@]}"; do kill_agent "$name"; done
@@ -66,7 +71,7 @@ expect() {
   swarm "$@" --output json >"expected/${words//\//+}.json"
 }
 
-# The agent dies while activities run. Its keys, secret and tokens, and the broker's users, stay behind.
+# The agent dies while activities run. Its keys, secret, tokens and invitations, and the broker's users, stay behind.
 # The arguments are the files to keep beside its state folder.
 kill_and_pack() {
   kill_agent alpha
@@ -74,7 +79,7 @@ kill_and_pack() {
   tar -cf state.tar --owner=0 --group=0 --numeric-owner --exclude='*.key' --exclude=swarm.secret --exclude='*.token' \
     --exclude=authority --exclude='nats.*' --exclude=users.jsonl --exclude=broker.log --exclude=ports --exclude=port \
     --exclude='*.pid' --exclude=alpha/data/.swarm/work --exclude=alpha/data/.swarm/runs --exclude=seeds \
-    "$@" -C state alpha
+    --exclude=tokens.jsonl --exclude=agent.log --exclude='*.sock' "$@" -C state alpha
   if grep -aoF -e 'PRIVATE KEY' -e "$published" -e "$HOME/" state.tar >&2; then
     echo "the fixture holds a private key or a path of this machine" >&2
     exit 1

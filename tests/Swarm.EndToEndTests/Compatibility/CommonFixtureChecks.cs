@@ -18,9 +18,9 @@ internal static class CommonFixtureChecks
     }
 
     // A file's name is the command that printed it, with '+' for '/'.
-    internal static async Task AssertAsReleasedAsync(TestSwarm swarm, string pattern)
+    internal static async Task AssertAsReleasedAsync(TestSwarm swarm, string pattern, string folder = "expected")
     {
-        string[] files = Directory.GetFiles(swarm.Home.File("expected"), pattern);
+        string[] files = Directory.GetFiles(swarm.Home.File(folder), pattern);
         Assert.NotEmpty(files);
         foreach (string file in files)
         {

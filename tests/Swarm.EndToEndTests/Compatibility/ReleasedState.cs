@@ -15,12 +15,15 @@ namespace Swarm.EndToEndTests.Compatibility;
 /// <summary>Opens the state folder of a release, and compares the output of commands with that release's.</summary>
 internal static class ReleasedState
 {
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
     /// <summary>Asserts that today's JSON has every value of the released JSON.</summary>
     internal static void AssertContains(string released, JsonElement today, string name) =>
         AssertContains(Parse(released), Parse(today.GetRawText()), name);
 
     // The state folder was unpacked in another place, and paths of published files say where it is now.
-    private static JsonNode? Parse(string json) => JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/alpha/data/", "DATA/"));
+    private static JsonNode? Parse(string json) =>
+        JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/(alpha|first)/data/", "DATA/"));
 
     // Fields may be added. Every released one keeps its value, including the timestamps.
     private static void AssertContains(JsonNode? released, JsonNode? today, string path)
@@ -47,9 +50,13 @@ internal static class ReleasedState
         return File.ReadAllText(file);
     }
 
+    internal static Task IssueNewCertificateAsync(string state, string issuerFolder, params string[] others) =>
+        IssueNewCertificatesAsync(state, issuerFolder, others, []);
+
     // The fixture has no private keys. The agent gets a new key under a second root, as during 'swarm ca rotate'; the
     // released root stays trusted, so the signatures in the log are really checked against it.
-    internal static async Task IssueNewCertificateAsync(string state, string issuerFolder, params string[] others)
+    internal static async Task IssueNewCertificatesAsync(
+        string state, string issuerFolder, string[] others, (string Name, string[] Groups, string Folder)[] users)
     {
         TimeProvider time = TimeProvider.System;
         IdentityFolder folder = IdentityFolder.OfAgent(state);
@@ -68,11 +75,24 @@ internal static class ReleasedState
             time);
         foreach (string agent in (string[])[state, .. others])
         {
-            Directory.CreateDirectory(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(agent, OwnerOnly);
             using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), isIssuer: false, NullLogger.Instance, time);
             keys.Save(
                 await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default),
                 TrustBundle.FingerprintOf(root));
+        }
+
+        foreach ((string name, string[] groups, string own) in users)
+        {
+            Directory.CreateDirectory(own, OwnerOnly);
+            using EnrolmentKeys keys = new(IdentityFolder.OfUser(own), isIssuer: false, NullLogger.Instance, time);
+            string certificate = await issuer.IssueAsync(
+                new Principal(released.Swarm, PrincipalKind.User, name),
+                CertificateKeys.ReadRequest(keys.Request(name).Request),
+                CertificateIssuer.DefaultValidity,
+                groups,
+                default);
+            keys.Save(new EnrolmentResult(certificate, IssuerGrant: null, trust.Text), TrustBundle.FingerprintOf(root));
         }
     }
 }

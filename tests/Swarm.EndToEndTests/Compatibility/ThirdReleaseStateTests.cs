@@ -7,8 +7,8 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 namespace Swarm.EndToEndTests.Compatibility;
 
 /// <summary>
-/// Today's agent continues the swarm that the agent of 0.3.0 left when it was killed. The JSON fields of pipelines,
-/// data sets, the retention and workers are listed here too.
+/// Today's agent continues the swarm that the agent of 0.3.0 or a later release left when it was killed. The JSON
+/// fields of pipelines, data sets, the retention and workers are listed here too.
 /// </summary>
 [Trait("Tier", "Full")]
 [Trait("Run", "CI")]
@@ -16,10 +16,16 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
     : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
-    public async Task The_swarm_is_found_as_it_was_and_continues_and_its_backup_restores()
+    public Task The_swarm_of_the_third_release_is_found_as_it_was_and_continues_and_its_backup_restores() =>
+        ContinueReleaseAsync("v3");
+
+    [RequiresTool("nats-server")]
+    public Task The_same_holds_for_the_swarm_of_the_fourth_release() => ContinueReleaseAsync("v4");
+
+    private async Task ContinueReleaseAsync(string release)
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        ReleasedFixture.ExtractTo("v3", swarm.Home.Folder);
+        ReleasedFixture.ExtractTo(release, swarm.Home.Folder);
         string state = swarm.Home.File("alpha");
         await IssueNewCertificateAsync(state, swarm.Home.File("issuer"), swarm.Home.StateOf("beta"));
         string hours = File.ReadAllText(Path.Combine(state, "workers", "core-hours.json"));
@@ -47,6 +53,8 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
 
         await ContinueRetentionAsync(swarm, json);
         await AssertBackupRestoresAsync(swarm, json, state);
+        await json.RunAsync("pool", "lost");
+        await json.RunAsync("pool", "lost", "--folders");
 
         await swarm.AddAsync("beta");
         await swarm.WaitForCommonViewAsync("alpha", "beta");
@@ -189,7 +197,8 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
             "campaign retention --max-age 90d --max-size 1GiB --dry-run",
             "campaign delete --state completed --dry-run", "activity show pipeline/count-liver", "data ls pipeline",
             "data copies", "trigger add more template.cs --watch alpha://sets --marker other.flag",
-            "trigger update more template.cs", "pegasus setup pegasus",
+            "trigger update more template.cs", "trigger retry frames", "pegasus setup pegasus",
+            "activity debug pipeline/count-liver --to debugged",
         ];
         foreach (string command in commands)
         {

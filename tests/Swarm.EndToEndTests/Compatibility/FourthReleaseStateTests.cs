@@ -1,0 +1,102 @@
+using System.Text.RegularExpressions;
+using Xunit;
+using Xunit.Abstractions;
+using static Swarm.EndToEndTests.Compatibility.CommonFixtureChecks;
+using static Swarm.EndToEndTests.Compatibility.ReleasedState;
+
+namespace Swarm.EndToEndTests.Compatibility;
+
+/// <summary>Today's agent continues the swarm that <c>swarm init</c> of 0.4.0 founded, with its colleague.</summary>
+[Trait("Tier", "Full")]
+[Trait("Run", "CI")]
+public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>
+{
+    // 'swarm init' names the operator after the account that made the fixture.
+    private const string Operator = "swarm-test";
+
+    [RequiresTool("nats-server")]
+    public async Task Its_users_keep_their_files_and_its_functions_waits_and_kept_programs_continue()
+    {
+        await using TestSwarm swarm = await StartAsync();
+
+        await AssertAsReleasedAsync(swarm, "*", "init/expected");
+        await AssertFilesAsync(swarm);
+
+        // The keeper has died with its host, so the program starts again without waiting for its lease.
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync("kept", "first")).State);
+        Assert.Equal("attempt 2\n", await FetchAsync(swarm, "kept/sleep/out.txt"));
+
+        CampaignJson waited = await swarm.WaitForEndAsync("waiting", "first");
+        Assert.Equal("Completed", waited.State);
+        Assert.True(waited.AttemptsOf("write") > 1, "it has waited");
+        Assert.Equal("free\n", await FetchAsync(swarm, "waiting/write/out.txt"));
+
+        // The released assembly runs on today's SDK, with a captured variable, records and an array as its values.
+        CampaignJson called = await swarm.WaitForEndAsync("functions", "first");
+        Assert.Equal("Completed", called.State);
+        Assert.All(["fit-2", "grid", "best"], name => Assert.Equal(1, called.AttemptsOf(name)));
+        Assert.Equal("50009", (await FetchAsync(swarm, "functions/best/value.json")).Trim());
+    }
+
+    private static async Task AssertFilesAsync(TestSwarm swarm)
+    {
+        Assert.Equal("NOTES OF OPERATOR\n", await FetchAsync(swarm, "of-operator/shout/loud.txt"));
+        Assert.Equal("published by operator\n", await FetchAsync(swarm, "first://shared/operator.txt"));
+        Assert.Equal("upload of operator\n", await FetchAsync(swarm, UploadOf("operator")));
+        Assert.Equal("upload of ann\n", await FetchAsync(swarm, UploadOf("ann")));
+
+        Assert.Equal("NOTES OF ANN\n", await FetchAsAnnAsync("of-ann/shout/loud.txt"));
+        Assert.Equal("published by ann\n", await FetchAsAnnAsync("first://shared/ann.txt"));
+        (await GetAsAnnAsync("of-operator/shout/loud.txt")).AssertRefused(77);
+
+        string UploadOf(string user) => File.ReadAllText(swarm.Home.File($"init/upload-of-{user}")).Trim();
+
+        Task<CommandResult> GetAsAnnAsync(string reference) =>
+            swarm.Home.RunAsAsync("ann", "data", "get", reference, "of-ann.txt", "--agent", "first");
+
+        async Task<string> FetchAsAnnAsync(string reference)
+        {
+            (await GetAsAnnAsync(reference)).AssertSuccess();
+            return File.ReadAllText(swarm.Home.File("of-ann.txt"));
+        }
+    }
+
+    private async Task<TestSwarm> StartAsync()
+    {
+        TestSwarm swarm = TestSwarm.Empty(programs, output);
+        try
+        {
+            TestHome home = swarm.Home;
+            ReleasedFixture.ExtractTo("v4", home.Folder);
+            string state = home.StateOf("first");
+            Directory.CreateDirectory(Path.GetDirectoryName(state)!);
+            Directory.Move(home.File("first"), state);
+
+            // These users can read, but cannot submit: the log accepts a new root only from the holder of the old one.
+            await IssueNewCertificatesAsync(
+                state,
+                home.File("issuer"),
+                [],
+                [
+                    (Operator, ["founder", "operator"], home.File("data/swarm/user")),
+                    ("ann", ["sandboxed"], $"{home.DataOf("ann").Value}/swarm/user"),
+                ]);
+
+            // The remembered ports may be taken here.
+            string settings = Path.Combine(state, "settings.yaml");
+            File.WriteAllLines(
+                settings, File.ReadAllLines(settings).Where(line => !Regex.IsMatch(line, "[pP]ort:|advertise|broker")));
+
+            // The wait may have reached its limit, and then the next try is the last.
+            File.WriteAllText(Path.Combine(state, "data", "disk"), "free\n");
+            await swarm.AddWithFlagsAsync("first", []);
+            return swarm;
+        }
+        catch
+        {
+            await swarm.DisposeAsync();
+            throw;
+        }
+    }
+}
