@@ -6,6 +6,12 @@ public sealed record ActivitySpec
     /// <summary>The highest value of <see cref="Copies"/>.</summary>
     public const int MaxCopies = 16;
 
+    /// <summary>
+    /// The count of <c>swarm init</c>. As a swarm's count it is met where a second agent has room, and a result that
+    /// lacks its second copy is no fault. Any other count is a requirement.
+    /// </summary>
+    internal const int UsualCopies = 2;
+
     /// <summary>Its name, unique in the campaign.</summary>
     public required string Name { get; init; }
 

@@ -60,7 +60,7 @@ public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper o
     }
 
     [RequiresTool("nats-server", "chromium")]
-    public async Task Pages_name_only_the_copies_that_exist_and_say_what_is_lost()
+    public async Task Pages_name_only_the_copies_that_exist_and_say_what_is_away_or_lost()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(fixture.Programs, output, "a", "b");
         string id = await swarm.DispatchAsync(
@@ -80,12 +80,15 @@ public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper o
 
         await tab.Expect("#outputs .holders").ToHaveTextAsync("a");
         await tab.GoAsync($"/campaigns/{id}/activities/only");
+        await tab.Expect("#outputs .holders").ToContainTextAsync("Away");
+        await tab.Expect("#outputs").ToContainTextAsync("away with b");
+        (await swarm.RunAsync("agent", "evict", "b", "--agent", "a")).AssertSuccess();
         await tab.Expect("#outputs .holders").ToContainTextAsync("Lost");
         await tab.Expect("#outputs :is(td a, img)").ToHaveCountAsync(0);
         await tab.GoAsync($"/campaigns/{id}/data");
         await tab.Expect("#results tr:has-text('only.png') .holders").ToContainTextAsync("Lost");
         await tab.Expect("#results tr:has-text('reader') .holders").ToHaveTextAsync("a");
-        await tab.Expect("#results").ToContainTextAsync("No running agent holds");
+        await tab.Expect("#results").ToContainTextAsync("are lost at b");
         await tab.Expect("#results").ToContainTextAsync("many");
         await tab.AssertAccessibleAsync();
         Assert.Empty(tab.Faults);

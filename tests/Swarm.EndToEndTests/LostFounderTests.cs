@@ -17,11 +17,17 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
     public async Task The_standby_continues_from_its_backup_and_the_founders_agents_outlive_its_revocation()
     {
         await using TestHome first = new(), hpc = new(), edge = new();
-        Assert.Matches("CA has one copy.*swarm ca save", (await InitAsync(first)).Error);
+        string founded = (await InitAsync(first)).Error;
+        Assert.Matches("CA has one copy.*swarm ca save", founded);
+        Assert.Contains("kept on two hosts", founded);
+        await CompleteAsync(first, "early", "echo 42 > answer", "--writes", "answer");
+        Assert.Contains("results have one copy", (await RunAsync(first, "status")).Output);
         Assert.Matches("loses it with that disk", await JoinAsync(first, edge, "edge"));
         Assert.Matches("hpc keeps a verified backup", await JoinAsync(first, hpc, "hpc --trusted"));
         string key = (await RunAsync(first, "ca save -o quiet")).Output;
         (await hpc.RunAsync("pool", "recover", "--force")).AssertRefused(2, "still answers");
+        await Until.HoldsAsync(
+            async () => !(await first.RunAsync("status")).Output.Contains("copies:"), Replicas.Timeout, "it is copied");
 
         await Processes.EndAsync(first.Folder);
 
@@ -49,6 +55,8 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         Assert.Contains("'swarm ca revoke first --keep-enrolled'", (await hpc.RunAsync("status")).Output);
         await RunAsync(hpc, "ca revoke first --keep-enrolled");
         await RunAsync(edge, "agent restart");
+        await RunAsync(hpc, "data get early/one/answer answer");
+        Assert.Equal("42\n", File.ReadAllText(hpc.File("answer")));
 
         // The campaign with which hpc checked its join may be newer than the backup.
         Assert.DoesNotContain("join-edge", (await RunAsync(hpc, "pool lost --forget")).Output);
@@ -128,10 +136,10 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         return (await program.WaitAsync(Replicas.Timeout)).AssertSuccess();
     }
 
-    private async Task CompleteAsync(TestHome home, string name)
+    private async Task CompleteAsync(TestHome home, string name, string script = "true", params string[] flags)
     {
-        await using ChildProgram program =
-            ChildProgram.Start([.. programs.Shape, name, "--bash", "one", "true"], [.. home.Variables], home.Folder);
+        await using ChildProgram program = ChildProgram.Start(
+            [.. programs.Shape, name, "--bash", "one", script, .. flags], [.. home.Variables], home.Folder);
         (await program.WaitAsync(Replicas.Timeout)).AssertSuccess();
         await RunAsync(home, $"campaign watch {name}");
     }

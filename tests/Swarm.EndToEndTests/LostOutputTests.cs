@@ -73,9 +73,31 @@ public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper out
         Assert.Equal(["a"], await HoldersAsync("shared"));
         JsonElement listed = await swarm.JsonAsync("data", "ls", id, "--all", "--agent", "a");
         Assert.Equal(["", "a"], listed.EnumerateArray().Select(row => row.GetProperty("agent").GetString() ?? ""));
-        string shown = (await swarm.RunAsync("campaign", "show", id, "--agent", "a")).Output;
-        Assert.Contains("(2 B, lost with b", shown, StringComparison.Ordinal);
-        Assert.Contains($"swarm campaign retry {id}", shown, StringComparison.Ordinal);
+        await AssertAllViewsSayAsync("away", "away with b", statusCode: 0);
+        (await swarm.RunAsync("agent", "evict", "b", "--agent", "a")).AssertSuccess();
+        await AssertAllViewsSayAsync("lost", "lost at b", statusCode: 1);
+
+        // The activity can run only on b, so a retry would not help.
+        async Task AssertAllViewsSayAsync(string state, string whereabouts, int statusCode)
+        {
+            string shown = (await swarm.RunAsync("campaign", "show", id)).Output;
+            Assert.All([$"(2 B, {whereabouts}", $"--resume {id}"], text => Assert.Contains(text, shown));
+            JsonElement missing = (await swarm.JsonAsync("campaign", "show", id)).GetProperty("missing");
+            Assert.Equal(state, Assert.Single(missing.EnumerateArray()).GetProperty("availability").GetString());
+            Assert.Equal(state, (await swarm.JsonAsync("data", "ls", id))[0].GetProperty("availability").GetString());
+            CommandResult analyzed = await swarm.RunAsync("campaign", "analyze", id, "-o", "quiet");
+            Assert.Contains($"outputs-{state}", analyzed.Output);
+            foreach (string reference in (string[])[id, $"{id}/only"])
+            {
+                CommandResult fetched = await swarm.RunAsync("data", "get", reference, "fetched");
+                Assert.NotEqual(0, fetched.ExitCode);
+                Assert.Contains($"outputs of 'only' are {whereabouts}", fetched.Error);
+            }
+
+            CommandResult status = await swarm.RunAsync("status");
+            Assert.Matches($"result-{state}: results of copies .* are {whereabouts}", status.Output);
+            Assert.Equal(statusCode, status.ExitCode);
+        }
 
         async Task<IEnumerable<string>> HoldersAsync(string activity) =>
             (await swarm.JsonAsync("data", "locate", $"{id}/{activity}", "--agent", "a"))[0]

@@ -45,12 +45,16 @@ public sealed class SetupTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_login_node_joins_without_waiting_for_a_worker()
+    public async Task A_repeated_init_keeps_the_operators_count_and_a_login_node_joins_without_a_worker()
     {
         await using TestHome first = new();
         await using TestHome login = new();
         Done(await first.RunAsync(
             "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss"));
+        Assert.Equal("2", Done(await first.RunAsync("data", "copies", "-o", "quiet")).Output);
+        Done(await first.RunAsync("data", "copies", "1"));
+        Done(await first.RunAsync("init", "--name", "first"));
+        Assert.Equal("1", Done(await first.RunAsync("data", "copies", "-o", "quiet")).Output);
         string invitation = Done(await first.RunAsync("invite", "login")).Output;
 
         CommandResult joined =

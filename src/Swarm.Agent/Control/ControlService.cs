@@ -24,6 +24,7 @@ internal sealed class ControlService(
     ActivityRequestHandler activities,
     LeftoverRequestHandler leftovers,
     DataRequestHandler data,
+    MissingResultHandler missing,
     AgentRequestHandler agents,
     SwarmHealth health,
     MemberRequestHandler members,
@@ -161,6 +162,13 @@ internal sealed class ControlService(
             context,
             CampaignField.InReference(request.Reference, resolved => request.Reference = resolved),
             (caller, token) => data.LocateAsync(request, caller, token));
+
+    public override Task<V1.MissingResultsReply> FindMissingResults(
+        V1.MissingResultsRequest request, ServerCallContext context) =>
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => missing.FindAsync(request, caller, token));
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
         SelectAsync(

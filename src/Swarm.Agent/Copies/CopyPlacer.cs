@@ -26,28 +26,38 @@ internal sealed class CopyPlacer(
     private const int MaxParallelism = 4;
     private const int MaxReasons = 3;
 
-    private readonly ConcurrentDictionary<(CampaignId Campaign, Digest List), string> _shortfalls = new();
+    private readonly ConcurrentDictionary<(CampaignId Campaign, Digest List), Shortfall> _shortfalls = new();
+    private volatile Tuple<CampaignId, string>? _logged;
 
     /// <summary>The sets of this agent that have too few copies.</summary>
     internal IReadOnlyList<CopySet> ShortSets => [.. _shortfalls.Keys.Select(store.Copies.Find).OfType<CopySet>()];
 
     /// <summary>Says which results of this agent have too few copies, and why; empty if none has.</summary>
-    internal string DescribeShortfall()
+    /// <param name="isFault">Selects by <see cref="Shortfall.IsFault"/>; null for all.</param>
+    internal string DescribeShortfall(bool? isFault = null)
     {
-        KeyValuePair<(CampaignId Campaign, Digest List), string>[] open =
-            [.. _shortfalls.Where(one => store.Copies.Find(one.Key) is not null).OrderBy(one => one.Key.Campaign)];
+        KeyValuePair<(CampaignId Campaign, Digest List), Shortfall>[] open =
+        [
+            .. _shortfalls.Where(one => isFault is null || one.Value.IsFault == isFault)
+                .Where(one => store.Copies.Find(one.Key) is not null).OrderBy(one => one.Key.Campaign),
+        ];
         int others = open.DistinctBy(one => one.Key.Campaign).Count() - 1;
-        return open.Length == 0 ? ""
-            : $"results of campaign {open[0].Key.Campaign}{(others > 0 ? $" and {others} more" : "")}: {open[0].Value}";
+        string more = others > 0 ? $" and {others} more" : "";
+        return open.Length == 0 ? "" : $"results of campaign {open[0].Key.Campaign}{more}: {open[0].Value.Why}";
     }
 
     /// <summary>Offers sets to other agents without asking first who has them.</summary>
-    /// <returns>Why one of them has too few copies; empty if none has.</returns>
-    internal async Task<string> PlaceAsync(IReadOnlyList<CopySet> sets, CancellationToken cancellationToken)
+    /// <returns>The worst of their shortfalls; null if all have their copies.</returns>
+    internal async Task<Shortfall?> PlaceAsync(IReadOnlyList<CopySet> sets, CancellationToken cancellationToken)
     {
+        if (sets.Count == 0)
+        {
+            return null;
+        }
+
         Members members = await reader.QueryAsync(MembersOf, cancellationToken);
         await ForEachAsync(sets, set => PlaceAsync(set, [], members, cancellationToken), cancellationToken);
-        return sets.Select(set => _shortfalls.GetValueOrDefault(set.Key)).OfType<string>().FirstOrDefault("");
+        return sets.Select(set => _shortfalls.GetValueOrDefault(set.Key)).OfType<Shortfall>().MaxBy(one => one.IsFault);
     }
 
     /// <summary>Counts the keepers of this agent's sets, adds those that are missing, and drops a surplus.</summary>
@@ -89,7 +99,7 @@ internal sealed class CopyPlacer(
             await MendAsync(set, cancellationToken);
             if (await PlaceAsync(set, others, members, cancellationToken) == 0)
             {
-                alone.Add((set, _shortfalls.GetValueOrDefault(set.Key, "")));
+                alone.Add((set, _shortfalls.GetValueOrDefault(set.Key)?.Why ?? ""));
             }
         }
     }
@@ -168,18 +178,26 @@ internal sealed class CopyPlacer(
         while (here + others < members.CountOf(set) && offers.Count > 0)
         {
             (Member other, CopySet offer) = offers.Dequeue();
+            (long bytes, string? earlier) = members.Refusals.GetValueOrDefault((other.Agent, set.Campaign));
+            if (earlier is not null && set.Bytes >= bytes && !IsFault())
+            {
+                reasons.Add(earlier);
+                continue;
+            }
+
             try
             {
                 await peers.KeepCopiesAsync(other.Agent, other.Endpoint, offer, cancellationToken);
                 others++;
             }
-            catch (SwarmException tight) when (tight.Code == ErrorCode.DiskFull && offer.NeedsSpareSpace)
+            catch (SwarmException tight) when (tight.Code == ErrorCode.DiskFull && offer.NeedsSpareSpace && IsFault())
             {
                 offers.Enqueue((other, sent));
             }
             catch (SwarmException refusal)
             {
                 reasons.Add($"{other.Agent}: {Printable.Of(refusal.Message, 200)}");
+                members.Refusals[(other.Agent, set.Campaign)] = (set.Bytes, reasons[^1]);
             }
         }
 
@@ -192,18 +210,30 @@ internal sealed class CopyPlacer(
         string why = $"{here + others} of {members.CountOf(set)} copies ("
             + string.Join("; ", reasons.Order(StringComparer.Ordinal).Take(MaxReasons)
                 .DefaultIfEmpty("no further agent is running")) + ")";
-        if (_shortfalls.GetValueOrDefault(set.Key) != why)
+        Tuple<CampaignId, string> line = new(set.Campaign, why);
+        if (_shortfalls.GetValueOrDefault(set.Key)?.Why != why && !line.Equals(_logged))
         {
+            _logged = line;
             Log.TooFewCopies(logger, set.Campaign, why);
         }
 
-        _shortfalls[set.Key] = why;
+        _shortfalls[set.Key] = new Shortfall(why, IsFault());
         return others;
+
+        bool IsFault() => set.Count > 0 || members.Copies != ActivitySpec.UsualCopies || here + others == 0;
     }
 
-    /// <summary>The other agents that could keep a set, and the swarm's setting.</summary>
+    /// <summary>Why a set has too few copies.</summary>
+    /// <param name="Why">The counts and the refusals.</param>
+    /// <param name="IsFault">False if it only lacks the second of <see cref="ActivitySpec.UsualCopies"/>.</param>
+    internal sealed record Shortfall(string Why, bool IsFault);
+
+    /// <summary>The other agents that could keep a set, and the swarm's setting, during one round of offers.</summary>
     private sealed record Members(Member[] Others, int Copies)
     {
+        /// <summary>The size that an agent last refused for a campaign, which spares it further offers.</summary>
+        internal ConcurrentDictionary<(AgentId, CampaignId), (long Bytes, string Why)> Refusals { get; } = [];
+
         internal int CountOf(CopySet set) => set.Count > 0 ? set.Count : Copies;
     }
 }

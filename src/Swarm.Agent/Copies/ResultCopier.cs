@@ -29,17 +29,27 @@ internal sealed class ResultCopier(
 
     private readonly Channel<bool> _newShortfall = Channel.CreateBounded<bool>(1);
 
-    // The swarm's setting, which every attempt needs; 0 until it is known.
+    // The swarm's setting, which every attempt needs, or 1 while nobody could take a second copy; 0 until it is known.
     private volatile int _swarmCopies;
     private volatile string _failure = "";
-    private int _scans;
+    private volatile string _scanFailure = "";
+    private volatile bool _isCatchingUp;
 
-    /// <summary>Says which results have too few copies, and why; empty if none has.</summary>
-    internal string Shortfall => placer.DescribeShortfall() is { Length: > 0 } shortfall ? shortfall : _failure;
+    /// <summary>Says which results have fewer copies than are required, and why; empty if none has.</summary>
+    internal string Shortfall => placer.DescribeShortfall(isFault: true) is { Length: > 0 } shortfall ? shortfall
+        : _failure.Length > 0 ? _failure : _scanFailure;
 
     /// <summary>What an operator does about the <see cref="Shortfall"/>.</summary>
-    internal string Remedy => placer.ShortSets.Count > 0 ? "add an agent with space, or lower 'swarm data copies'"
+    internal string Remedy => placer.DescribeShortfall(isFault: true).Length > 0
+        ? "add an agent with space, or lower 'swarm data copies'"
         : $"the check is repeated; if it keeps failing, see 'swarm agent logs {self.Agent}' on its host";
+
+    /// <summary>Says which results have one copy although other agents run, if that is no fault; else null.</summary>
+    internal (string What, string Remedy)? Advice =>
+        _isCatchingUp ? ("earlier results have one copy, and are being copied", "keep the agents running")
+        : _swarmCopies > 1 && placer.DescribeShortfall(isFault: false) is { Length: > 0 } shortfall
+            ? (shortfall, "they have one copy until an agent with room takes them, as 'swarm data copies' asks")
+        : null;
 
     // It exists once this agent's results from before the swarm's setting are in copy sets.
     private string ScanMark => Path.Combine(store.Folders.Copies, ".complete");
@@ -62,13 +72,18 @@ internal sealed class ResultCopier(
             int count = order.Spec.Copies > 0 ? order.Spec.Copies : _swarmCopies;
             if ((count > 0 ? count : await reader.QueryAsync((core, _) => core.Queries.Copies, cancellationToken)) > 1)
             {
-                string shortfall = await placer.PlaceAsync(await BuildAsync(order, outcome), cancellationToken);
-                if (shortfall.Length > 0)
+                CopyPlacer.Shortfall? shortfall =
+                    await placer.PlaceAsync(await BuildAsync(order, outcome), cancellationToken);
+                if (shortfall is not null)
                 {
                     _newShortfall.Writer.TryWrite(true);
-                    return (outcome as ActivityOutcome.Succeeded)?.WithWarning(
-                        $"it ended with {shortfall}. The others are made when an agent can take them; 'swarm data "
-                        + "locate' shows which exist") ?? outcome;
+                }
+
+                if (shortfall is { IsFault: true } && outcome is ActivityOutcome.Succeeded succeeded)
+                {
+                    return succeeded.WithWarning(
+                        $"it ended with {shortfall.Why}. The others are made when an agent can take them; 'swarm data "
+                        + "locate' shows which exist");
                 }
             }
         }
@@ -94,7 +109,7 @@ internal sealed class ResultCopier(
     {
         CopySet like = new(order.Activity.Campaign, default, 0, 0, order.Owner.Name, Origin: null);
         if (await builder.BuildAsync(like, files, LogsOf(order), token) is [_, ..] sets
-            && (await placer.PlaceAsync(sets, token)).Length > 0)
+            && await placer.PlaceAsync(sets, token) is not null)
         {
             _newShortfall.Writer.TryWrite(true);
         }
@@ -104,7 +119,7 @@ internal sealed class ResultCopier(
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] loops = [CountAsync(ended.Token), RetrySoonAsync(ended.Token)];
+        Task[] loops = [CatchUpAsync(ended.Token), CountAsync(ended.Token), RetrySoonAsync(ended.Token)];
         Task first = await Task.WhenAny(loops);
         await ended.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -131,6 +146,64 @@ internal sealed class ResultCopier(
         }
     }
 
+    // A result that lacks a copy need not wait for a rebooting keeper, so it is offered as soon as an agent joins.
+    private async Task CatchUpAsync(CancellationToken cancellationToken)
+    {
+        (long Epoch, int Copies) seen = default;
+        (TimeSpan pause, int scans) = (s_retryInterval, 0);
+        HashSet<CopySet>? offered = null;
+        while (true)
+        {
+            await reader.WaitAsync(core => StateOf(core) != seen, pause, cancellationToken);
+            (seen, int count) = await reader.QueryAsync((core, _) => (StateOf(core), CountOf(core)), cancellationToken);
+            try
+            {
+                await (seen == default ? Task.CompletedTask : OfferAsync(count));
+                (_scanFailure, pause) = ("", s_retryInterval);
+            }
+            catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+            {
+                pause = _scanFailure.Length == 0
+                    ? s_firstRetry : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, s_retryInterval.Ticks));
+                _scanFailure = $"they could not be checked: {failure.Message}";
+                Log.NotChecked(logger, failure.Message);
+            }
+            finally
+            {
+                _isCatchingUp = false;
+            }
+        }
+
+        // It scans twice: an attempt that ended just before the count rose was not in the log the first time.
+        async Task OfferAsync(int count)
+        {
+            if (count == 1)
+            {
+                scans = 0;
+                FolderRemoval.Remove(ScanMark);
+            }
+
+            _swarmCopies = count;
+            if (count > 1 && !Directory.Exists(ScanMark))
+            {
+                _isCatchingUp = scans == 0;
+                offered ??= [.. store.Copies.All];
+                await builder.BuildMissingAsync(null, cancellationToken);
+                await placer.PlaceAsync([.. store.Copies.All.Except(offered)], cancellationToken);
+                offered = null;
+                if (++scans > 1)
+                {
+                    Directory.CreateDirectory(ScanMark);
+                }
+            }
+
+            if (await placer.PlaceAsync(placer.ShortSets, cancellationToken) is not null)
+            {
+                _newShortfall.Writer.TryWrite(true);
+            }
+        }
+    }
+
     private async Task CountAsync(CancellationToken cancellationToken)
     {
         (long Epoch, int Copies) seen = default;
@@ -151,23 +224,23 @@ internal sealed class ResultCopier(
                 now = await ReadAsync();
             }
 
-            bool isDue = now != seen || _scans == 1 || Shortfall.Length > 0
+            bool isDue = now != seen || _failure.Length > 0 || placer.DescribeShortfall(isFault: true).Length > 0
                 || time.GetElapsedTime(checkedAt) >= s_checkInterval;
             seen = now;
             if (isDue && now != default)
             {
                 checkedAt = time.GetTimestamp();
-                await CheckAsync(now.Copies, cancellationToken);
+                await CheckAsync(cancellationToken);
             }
         }
 
-        async Task<(long, int)> ReadAsync()
-        {
-            (long Epoch, int Copies) state = await reader.QueryAsync((core, _) => StateOf(core), cancellationToken);
-            _swarmCopies = state.Copies;
-            return state;
-        }
+        Task<(long, int)> ReadAsync() => reader.QueryAsync((core, _) => StateOf(core), cancellationToken);
     }
+
+    // A swarm of one host does no work for the usual second copy until another host has joined.
+    private static int CountOf(AgentCore core) => core.Queries.Copies == ActivitySpec.UsualCopies
+        && core.Queries.View.Members.All(one => one.Agent == core.Self.Agent || one.Capabilities.EndsMicros > 0)
+            ? 1 : core.Queries.Copies;
 
     // Only a member has read the whole log.
     private static (long Epoch, int Copies) StateOf(AgentCore core) =>
@@ -184,11 +257,10 @@ internal sealed class ResultCopier(
     private string[] LogsOf(RunOrder order) =>
         [store.Folders.OutputLog(order.Activity, order.Attempt), store.Folders.ErrorLog(order.Activity, order.Attempt)];
 
-    private async Task CheckAsync(int swarmCopies, CancellationToken cancellationToken)
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await ScanAsync(swarmCopies, cancellationToken);
             await placer.RestoreAsync(cancellationToken);
             _failure = "";
         }
@@ -196,24 +268,6 @@ internal sealed class ResultCopier(
         {
             _failure = $"they could not be checked: {failure.Message}";
             Log.NotChecked(logger, failure.Message);
-        }
-    }
-
-    // It scans twice: an attempt that ended just before the setting changed was not in the log the first time.
-    private async Task ScanAsync(int swarmCopies, CancellationToken cancellationToken)
-    {
-        if (swarmCopies == 1)
-        {
-            _scans = 0;
-            FolderRemoval.Remove(ScanMark);
-        }
-        else if (!Directory.Exists(ScanMark))
-        {
-            await builder.BuildMissingAsync(null, cancellationToken);
-            if (++_scans > 1)
-            {
-                Directory.CreateDirectory(ScanMark);
-            }
         }
     }
 }

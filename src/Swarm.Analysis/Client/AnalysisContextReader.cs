@@ -115,9 +115,10 @@ public static class AnalysisContextReader
                 && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),
             (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
 
-        Task<PublishedFile[]?> lost = TryAsync(async token => await ReadLostAsync(client, trace, await roster, token));
-        Task<string?> commandLine = failed.Length == 0 ? Task.FromResult<string?>(null)
-            : TryAsync(token => LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
+        Task<IReadOnlyList<MissingResult>?> lost = TryAsync(token =>
+            client.Copies.FindMissingAsync(trace.Id, null, onlyOfAbsent: !trace.State.IsFinal(), token));
+        Task<string?> commandLine = TryAsync(async token => failed.Length == 0 && await lost is not [_, ..]
+            ? "" : await LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
 
         await Task.WhenAll(
             waits, roster, history, status, sites, baselines, explanations, commands, tails, lost, commandLine);
@@ -132,28 +133,14 @@ public static class AnalysisContextReader
             Explanations = await explanations,
             Commands = await commands,
             LogTails = await tails,
-            LostOutputs = await lost ?? [],
+            MissingResults = await lost ?? [],
             CommandLine = await commandLine ?? "",
         };
     }
 
-    private static HashSet<string> GoneAmong(IEnumerable<AgentEntry> agents) =>
-        [.. agents.Where(OutputWhereabouts.HasGone).Select(agent => agent.Agent)];
-
-    private static async Task<PublishedFile[]> ReadLostAsync(
-        SwarmClient client, CampaignTrace trace, AgentRoster? roster, CancellationToken cancellationToken)
-    {
-        HashSet<string> gone = GoneAmong(roster?.Agents ?? []);
-        if (!trace.Activities.Any(one => one.Latest is { } run && (run.Site is not null || gone.Contains(run.Agent))))
-        {
-            return [];
-        }
-
-        CampaignReport report =
-            await client.ShowPublishedAsync(trace.Id, new ActivityPage(Limit: 1), cancellationToken);
-        OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
-        return [.. report.Published.Where(places.IsLost)];
-    }
+    // An eviction turns the results that were away into lost ones.
+    private static HashSet<(string, bool)> GoneAmong(IEnumerable<AgentEntry> agents) =>
+        [.. agents.Where(OutputWhereabouts.HasGone).Select(agent => (agent.Agent, agent.State == "evicted"))];
 
     // The two streams are kept apart, so that their lines are not mixed.
     private static async Task<string> ReadTailAsync(SwarmClient client, LogQuery query, CancellationToken token)

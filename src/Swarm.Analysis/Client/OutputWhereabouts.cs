@@ -12,28 +12,25 @@ public sealed class OutputWhereabouts
 
     private readonly HashSet<string> _gone = [];
     private readonly Dictionary<string, ILookup<Digest, string>> _holders = [];
+    private readonly Dictionary<string, MissingResult> _missing = [];
 
-    /// <summary>Locates the files whose agents have left the swarm, and those of linked sites.</summary>
-    public static async Task<OutputWhereabouts> ReadAsync(
-        SwarmClient client, CampaignReport report, CancellationToken cancellationToken)
+    /// <summary>The results that are away or lost.</summary>
+    internal IReadOnlyList<MissingResult> Missing => [.. _missing.Values.OrderBy(one => one.Index)];
+
+    /// <summary>Locates the files whose agents have left the swarm or lack them, and those of linked sites.</summary>
+    public static Task<OutputWhereabouts> ReadAsync(
+        SwarmClient client, CampaignReport report, CancellationToken cancellationToken) =>
+        ReadAsync(client, report, onlyOfAbsent: false, cancellationToken);
+
+    /// <summary>The same, but a running member may be believed to hold what it made.</summary>
+    internal static async Task<OutputWhereabouts> ReadAsync(
+        SwarmClient client, CampaignReport report, bool onlyOfAbsent, CancellationToken cancellationToken)
     {
         OutputWhereabouts found = new();
-        if (report.Published.Count == 0)
-        {
-            return found;
-        }
-
         try
         {
-            found._gone.UnionWith((await client.AgentsAsync(all: true, cancellationToken)).Agents
-                .Where(HasGone).Select(agent => agent.Agent));
-            foreach (string activity in report.Published.Where(file => found._gone.Contains(file.Agent))
-                .Concat(report.Published.Where(IsFromSite))
-                .Select(file => file.Activity).Distinct().Take(MaxLocated))
-            {
-                DataPlaces places = await client.LocateAsync($"{report.Summary.Id}/{activity}", cancellationToken);
-                found._holders[activity] = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
-            }
+            await (report.Summary.Completed == 0
+                ? Task.CompletedTask : found.FindAsync(client, report, onlyOfAbsent, cancellationToken));
         }
         catch (SwarmException)
         {
@@ -43,27 +40,57 @@ public sealed class OutputWhereabouts
         return found;
     }
 
-    /// <summary>Whether it is known that no running agent holds a file.</summary>
-    public bool IsLost(PublishedFile file) =>
-        _holders.TryGetValue(file.Activity, out ILookup<Digest, string>? holders)
-        && !holders.Contains(file.File.Digest);
-
     /// <summary>The words after a file's size, such as " on hpc".</summary>
-    public string Describe(PublishedFile file) =>
-        IsFromSite(file) ? DescribeRemote(file)
-        : !_gone.Contains(file.Agent) ? $" on {Printable.Of(file.Agent)}"
-        : IsLost(file) ? $", lost with {Printable.Of(file.Agent)}"
-        : _holders.TryGetValue(file.Activity, out ILookup<Digest, string>? holders)
-            ? $", a copy on {Printable.Of(string.Join(", ", holders[file.File.Digest]))}"
-        : $", made on {Printable.Of(file.Agent)}, which has gone";
+    public string Describe(PublishedFile file)
+    {
+        string agent = Printable.Of(file.Agent);
+        string? holders = _holders.GetValueOrDefault(file.Activity) is { } located
+            ? Printable.Of(string.Join(", ", located[file.File.Digest])) : null;
+        return (holders, _missing.GetValueOrDefault(file.Activity)) switch
+        {
+            (null or "", { IsLost: true }) when IsFromSite(file) => $", made on {agent} and lost",
+            (null or "", { } missing) => $", {missing.Whereabouts}",
+            ("", _) => $", made on {agent} and held by no running agent",
+            (null, _) when IsFromSite(file) => $", made on {agent}",
+            (null, _) when _gone.Contains(file.Agent) => $", made on {agent}, which has gone",
+            _ when _gone.Contains(file.Agent) => $", a copy on {holders}",
+            _ => $" on {holders ?? agent}",
+        };
+    }
 
     internal static bool HasGone(AgentEntry agent) => agent.State is "lost" or "left" or "evicted";
 
     private static bool IsFromSite(PublishedFile file) => TracedAttempt.SiteOf(file.Agent) is not null;
 
-    private string DescribeRemote(PublishedFile file) =>
-        IsLost(file) ? $", made on {Printable.Of(file.Agent)} and lost"
-        : _holders.TryGetValue(file.Activity, out ILookup<Digest, string>? holders)
-            ? $" on {Printable.Of(string.Join(", ", holders[file.File.Digest]))}"
-        : $", made on {Printable.Of(file.Agent)}";
+    private async Task FindAsync(
+        SwarmClient client, CampaignReport report, bool onlyOfAbsent, CancellationToken cancellationToken)
+    {
+        string id = report.Summary.Id;
+        _gone.UnionWith((await client.AgentsAsync(all: true, cancellationToken)).Agents
+            .Where(HasGone).Select(agent => agent.Agent));
+        await AddMissingAsync(null);
+        string[] doubted =
+        [
+            .. report.Published
+                .Where(file => _gone.Contains(file.Agent) || IsFromSite(file) || _missing.ContainsKey(file.Activity))
+                .Select(file => file.Activity).Distinct().Take(MaxLocated),
+        ];
+
+        // The outputs that other activities have read are listed too.
+        await AddMissingAsync(doubted.Except(_missing.Keys));
+        foreach (string activity in doubted)
+        {
+            DataPlaces places = await client.LocateAsync($"{id}/{activity}", cancellationToken);
+            _holders[activity] = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
+        }
+
+        async Task AddMissingAsync(IEnumerable<string>? activities)
+        {
+            foreach (MissingResult one in
+                await client.Copies.FindMissingAsync(id, activities, onlyOfAbsent, cancellationToken))
+            {
+                _missing[one.Activity] = one;
+            }
+        }
+    }
 }

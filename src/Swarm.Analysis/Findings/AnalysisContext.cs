@@ -36,8 +36,8 @@ public sealed record AnalysisContext
     /// <summary>The commands of some failed activities, without secrets.</summary>
     public IReadOnlyDictionary<int, string[]> Commands { get; init; } = ReadOnlyDictionary<int, string[]>.Empty;
 
-    /// <summary>Some final outputs that no running agent holds.</summary>
-    public IReadOnlyList<PublishedFile> LostOutputs { get; init; } = [];
+    /// <summary>The final outputs that no running agent holds.</summary>
+    internal IReadOnlyList<MissingResult> MissingResults { get; init; } = [];
 
     public IReadOnlyDictionary<ActivityKind, KindBaseline> Baselines { get; init; } =
         ReadOnlyDictionary<ActivityKind, KindBaseline>.Empty;

@@ -2,43 +2,43 @@ using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Findings;
 
-/// <summary>Reports completed activities whose outputs are lost, or that ended with a warning.</summary>
+/// <summary>Reports completed activities whose outputs are away or lost, or that ended with a warning.</summary>
 internal static class ResultRule
 {
+    internal const string Away = "outputs-away";
     internal const string Lost = "outputs-lost";
     internal const string Warned = "completed-with-warning";
 
     private const int MaxFindings = 20;
 
-    internal static IEnumerable<Finding> Find(AnalysisScope scope) => FindLost(scope).Concat(FindWarnings(scope));
+    internal static IEnumerable<Finding> Find(AnalysisScope scope) => FindMissing(scope).Concat(FindWarnings(scope));
 
-    private static IEnumerable<Finding> FindLost(AnalysisScope scope) =>
-        from file in scope.Context.LostOutputs
-        group file by file.Agent into lost
-        let names = lost.Select(file => file.Activity).ToHashSet()
-        let activities = scope.Trace.Activities.Where(one => names.Contains(one.Name))
-            .Select(one => one.Index).ToArray()
-        where activities.Length > 0
-        let site = TracedAttempt.SiteOf(lost.Key)
-        select new Finding(
-            Lost,
-            Severity.Warning,
-            $"The outputs of {scope.Subject(activities)} " + (site is null
-                ? $"are lost with agent {AnalysisScope.Quoted(lost.Key)}"
-                : $"are neither at this site nor at site {AnalysisScope.Quoted(site)}"))
-        {
-            Origin = FaultOrigin.Agent,
-            Agent = lost.Key,
-            Evidence = AnalysisScope.Line(
-                $"no running agent holds the file '{lost.First().File.Path}' of '{lost.First().Activity}'"),
-            Details = ["They cannot be fetched until their agent is back or they are made again."],
-            Activities = activities,
-            NextSteps =
-            [
-                scope.Step("List all lost outputs", $"data ls {scope.Trace.Id}"),
-                scope.RetryStep("Make them again"),
-            ],
-        };
+    // The trace may be older than the context.
+    private static IEnumerable<Finding> FindMissing(AnalysisScope scope) => scope.Context.MissingResults
+        .Where(one => one.Index >= 0 && one.Index < scope.Trace.Activities.Count)
+        .GroupBy(one => one.Cause).Take(MaxFindings)
+        .Select(same => Describe(scope, same.First(), [.. same.Select(one => one.Index)]));
+
+    private static Finding Describe(AnalysisScope scope, MissingResult first, int[] activities) => new(
+        first.IsLost ? Lost : Away,
+        Severity.Warning,
+        $"The outputs of {scope.Subject(activities)} are {first.Whereabouts}")
+    {
+        Origin = FaultOrigin.Agent,
+        Agent = first.Agent,
+        Evidence = AnalysisScope.Line($"no running agent holds all outputs of '{first.Activity}'"),
+        Details =
+        [
+            first.IsLost ? "No agent that could still return has them, so they have to be made again."
+                : "They can be fetched when their holder is back. If it is gone for good, make them again.",
+        ],
+        Activities = activities,
+        NextSteps =
+        [
+            scope.Step("List them", $"data ls {scope.Trace.Id}"),
+            first.CanRetry ? scope.RetryStep("Make them again") : scope.ResumeStep(),
+        ],
+    };
 
     private static IEnumerable<Finding> FindWarnings(AnalysisScope scope) => scope.Trace.Activities
         .Where(one => one is { State: ActivityState.Completed, Message.Length: > 0 })

@@ -25,6 +25,9 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     /// <summary>Whether outputs have their SHA-256, unless there are too many to list.</summary>
     internal bool ShowsDigests { get; init; }
 
+    /// <summary>Whether running agents are asked if they still hold their results, which a run just proved.</summary>
+    internal bool AsksHolders { get; init; }
+
     /// <summary>Whether it ends with the outputs and the command that fetches them, which were not saved.</summary>
     internal bool SuggestsFetch { get; init; } = true;
 
@@ -71,13 +74,10 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         IEnumerable<string> warnings =
             report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);
         overview.Lines("", "warnings", [.. warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
-        OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
+        OutputWhereabouts places =
+            await OutputWhereabouts.ReadAsync(client, report, !AsksHolders, cancellationToken);
         overview.Lines("", "outputs", SuggestsFetch ? Outputs(report, places) : []);
-        if (report.Published.Any(places.IsLost))
-        {
-            overview.Lines("", "make the lost outputs again", [$"swarm campaign retry {id}{context.AgentFlag}"]);
-        }
-
+        overview.Lines("", "missing", MissingResult.Explain(places.Missing, context.AgentFlag), Tone.Bad);
         if (summary.State == ActivityState.Failed)
         {
             string line = CommandLine ?? await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);

@@ -126,6 +126,16 @@ internal static class CampaignReports
         new("sizeBytes", "size", f => Cell.Bytes(f.File.SizeBytes), IsNumber: true),
         new("sha256", "sha-256", f => Cell.Id(f.File.Digest.ToString()), Rank: Rank.Low));
 
+    /// <summary>Results that are away or lost.</summary>
+    internal static Grid Missing(IReadOnlyList<MissingResult> results, string agentFlag) => Grid.Of(
+        results,
+        new Column<MissingResult>("activity", "", one => Cell.Of(one.Activity)),
+        new("availability", "", one => Cell.Of(one.State)),
+        new("agent", "", one => Cell.Of(one.Agent)),
+        new("awaited", "", one => Cell.Of(one.Awaited)),
+        new("canRetry", "", one => Cell.Of(one.CanRetry)),
+        new("remedy", "", one => Cell.Of(one.GetRemedy(agentFlag))));
+
     /// <summary>The machine-readable form of an event.</summary>
     internal static Report Of(CampaignEvent change, string campaign) => new Report()
         .Field("campaign", "", campaign)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Analysis.Client;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -41,6 +42,7 @@ internal static class ShowCommand
         {
             IsSummary = options is { OnlyFailed: false, Skip: 0, Limit: 0 },
             ShowsDigests = true,
+            AsksHolders = true,
         };
         Output.Report shown = context.Form == Output.OutputForm.Table
             ? await overview.OfAsync(report, cancellationToken)
@@ -48,6 +50,8 @@ internal static class ShowCommand
         if (context.Form == Output.OutputForm.Json)
         {
             await RemainingTime.AddToAsync(shown, client, report.Summary, context.Time, cancellationToken);
+            OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
+            shown.Table("missing", "", CampaignReports.Missing(places.Missing, context.AgentFlag));
         }
 
         context.Output.Write(shown);

@@ -37,7 +37,8 @@ internal static class CopiesCommand
         if (count > 1)
         {
             context.Terminal.WriteMessage(
-                "Earlier results are copied in the background. 'swarm data locate' shows where a result is.");
+                "Earlier results are copied in the background. 'swarm status' names those that no other agent has "
+                + "taken, and 'swarm data locate' shows where a result is.");
         }
 
         return ExitCode.Done;

@@ -5,6 +5,7 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Data;
 
@@ -60,8 +61,11 @@ internal static class ListCommand
         List<Row> rows = [];
         await foreach (ActivitySummary activity in activities.Where(one => selected?.ContainsKey(one.Index) ?? true))
         {
-            DataPlaces places = await client.LocateAsync(
-                RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
+            DataPlaces places = await LocateAsync(
+                client,
+                RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""),
+                context,
+                cancellationToken);
             ILookup<Digest, string> holders = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
             ILookup<string, string> results = activity.Layout
                 .Place(activity.Name, [.. places.Files.Select(file => file.Path)])
@@ -75,8 +79,11 @@ internal static class ListCommand
                     parts.Length == 1 ? [.. results[file.Path]] : [])));
         }
 
-        context.Output.Write(Report.OfList(GridOf(rows, id, context.Terminal.IsInteractive)));
-        context.Terminal.Warn(LocateCommand.WarningsFor(rows.Count(row => row.Holders.Length == 0)));
+        string[] unheld = [.. rows.Where(row => row.Holders.Length == 0).Select(row => row.Activity)];
+        IReadOnlyList<MissingResult> missing =
+            await client.Copies.FindMissingAsync(id, unheld, onlyOfAbsent: false, cancellationToken);
+        context.Output.Write(Report.OfList(GridOf(rows, missing, id, context.Terminal.IsInteractive)));
+        context.Terminal.Warn(LocateCommand.WarningsFor(unheld.Length, missing, context));
         if (rows.Count == 0 && options.Scope == OutputScope.Final)
         {
             context.Terminal.WriteMessage(GetCommand.NoResults(id, context));
@@ -90,9 +97,26 @@ internal static class ListCommand
         return ExitCode.Done;
     }
 
-    // A terminal has room for only one path, which for a pipeline is that in the results tree.
-    private static Grid GridOf(List<Row> rows, string id, bool isTerminal)
+    // A list of files that is too long for the log goes missing with them.
+    private static async Task<DataPlaces> LocateAsync(
+        SwarmClient client, string reference, CommandContext context, CancellationToken cancellationToken)
     {
+        try
+        {
+            return await client.LocateAsync(reference, cancellationToken);
+        }
+        catch (SwarmException failure) when (Download.IsUnavailable(failure))
+        {
+            context.Terminal.Warn(MissingResult.Explain(
+                await new Download(client, reference).FindMissingAsync(cancellationToken), context.AgentFlag));
+            throw;
+        }
+    }
+
+    // A terminal has room for only one path, which for a pipeline is that in the results tree.
+    private static Grid GridOf(List<Row> rows, IReadOnlyList<MissingResult> results, string id, bool isTerminal)
+    {
+        Dictionary<string, MissingResult> missing = results.ToDictionary(one => one.Activity);
         bool hasTree = rows.Any(row => row.Places.Any(place => place != $"{row.Activity}/{row.File.Path}"));
         Column<Row> reference = new(
             "reference",
@@ -109,7 +133,10 @@ internal static class ListCommand
             new("path", "", row => Cell.Of(row.File.Path)),
             new("sizeBytes", "size", row => Cell.FileSize(row.File.SizeBytes), IsNumber: true),
             new("agent", "", row => Cell.Of(row.Holders.FirstOrDefault(""))),
-            new("agents", "agent", row => Cell.Of(row.Holders)),
+            new("agents", "agent", row => row.Holders is [] && missing.GetValueOrDefault(row.Activity) is { } result
+                ? Cell.Of(row.Holders) with { Text = result.Whereabouts } : Cell.Of(row.Holders)),
+            new("availability", "", row =>
+                LocateCommand.AvailabilityOf(row.Holders.Length > 0, missing.GetValueOrDefault(row.Activity))),
             new("sha256", "", row => Cell.Of(row.File.Digest.ToString())),
         ];
         return hasTree && isTerminal

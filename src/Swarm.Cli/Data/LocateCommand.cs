@@ -3,6 +3,7 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Data;
 
@@ -28,12 +29,20 @@ internal static class LocateCommand
         DataPlaces places = await client.LocateAsync(options.Reference, cancellationToken);
         ILookup<Digest, string> agents = places.Locations.ToLookup(
             location => location.Digest, location => location.Agent);
+
+        // A folder at an agent is listed without fetching its files, so their holders are unknown.
+        bool isOutput = !options.Reference.Contains("://", StringComparison.Ordinal);
+        int unheld = places.Files.Count(file => isOutput && !agents.Contains(file.Digest));
+        IReadOnlyList<MissingResult> missing =
+            unheld == 0 ? [] : await new Download(client, options.Reference).FindMissingAsync(cancellationToken);
         context.Output.Write(Report.OfList(Grid.Of(
             places.Files,
             new Column<OutputFile>("path", "path", file => Cell.Of(file.Path), Rank: Rank.Whole),
             new("sizeBytes", "size", file => Cell.FileSize(file.SizeBytes), IsNumber: true),
             new("sha256", "sha-256", file => Cell.Id(file.Digest.ToString()), Rank: Rank.Low),
-            new("agents", "agents", file => Cell.Of([.. agents[file.Digest]])))));
+            new("agents", "agents", file => Cell.Of([.. agents[file.Digest]])),
+            new("availability", "", file =>
+                AvailabilityOf(agents.Contains(file.Digest), missing is [var one] ? one : null)))));
         if (places.Files.Count == 0)
         {
             context.Terminal.WriteMessage(
@@ -41,13 +50,16 @@ internal static class LocateCommand
             return ExitCode.NotFound;
         }
 
-        // A folder at an agent is listed without fetching its files, so their holders are unknown.
-        bool isOutput = !options.Reference.Contains("://", StringComparison.Ordinal);
-        context.Terminal.Warn(WarningsFor(places.Files.Count(file => isOutput && !agents.Contains(file.Digest))));
+        context.Terminal.Warn(WarningsFor(unheld, missing, context));
         return ExitCode.Done;
     }
 
-    /// <summary>The warning about a number of files without a holder, if there are any.</summary>
-    internal static string[] WarningsFor(int lost) => lost == 0 ? []
-        : [$"no running agent holds {lost} of these files; start an agent that had them, or use 'campaign retry'"];
+    /// <summary>Whether a file is <c>available</c>, <c>away</c> or <c>lost</c>, or whether that is unknown.</summary>
+    internal static Cell AvailabilityOf(bool isHeld, MissingResult? missing) =>
+        Cell.Of(isHeld ? "available" : missing?.State ?? "unknown");
+
+    /// <summary>The warnings about a number of files without a holder, and the results that they belong to.</summary>
+    internal static string[] WarningsFor(int unheld, IReadOnlyList<MissingResult> missing, CommandContext context) =>
+        unheld == 0 || missing.Count > 0 ? MissingResult.Explain(missing, context.AgentFlag)
+        : [$"no running agent holds {unheld} of these files; start an agent that had them, or use 'campaign retry'"];
 }

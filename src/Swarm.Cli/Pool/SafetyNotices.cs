@@ -63,7 +63,8 @@ internal static class SafetyNotices
         }
 
         context.Terminal.WriteMessage(findings
-            .Where(one => one is { IsNote: true, Check: "replica" or "backup" or "certificate" })
+            .Where(one => one is { IsNote: true, Check: "replica" or "backup" or "certificate" }
+                or { Check: "copies", Subject: "" })
             .Select(one => Printable.Of($"Note: {one.What}; {one.Remedy}.", 1000)));
     }
 }

@@ -4,6 +4,7 @@ using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Ca;
+using Swarm.Model;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Setup;
@@ -49,6 +50,7 @@ internal static class InitCommand
         }
 
         using SwarmClient client = context.ConnectTo(setup.Config.Socket);
+        await KeepCopiesAsync(client, context, cancellationToken);
         if (setup.Options.Pool.Url is null)
         {
             await client.Pool.AutomateAsync(name, cancellationToken);
@@ -64,6 +66,19 @@ internal static class InitCommand
         ]);
         await Pool.SafetyNotices.WriteAsync(client, name, isTrusted: true, context, cancellationToken);
         return ExitCode.Done;
+    }
+
+    // The standing order comes last, so a swarm that has it is complete, and its count is the operator's choice.
+    private static async Task KeepCopiesAsync(
+        SwarmClient client, CommandContext context, CancellationToken cancellationToken)
+    {
+        if (!(await client.Pool.StatusAsync(cancellationToken)).IsAutomatic
+            && await client.Copies.CountAsync(null, cancellationToken) == 1)
+        {
+            await client.Copies.CountAsync(ActivitySpec.UsualCopies, cancellationToken);
+            context.Terminal.WriteMessage(
+                "Results will be kept on two hosts once a second one has room. 'swarm data copies 1' turns that off.");
+        }
     }
 
     private static string? GetRefusal(HostSetup setup, bool isNamed, CommandContext context)

@@ -16,8 +16,15 @@ public sealed record FileCopies(IReadOnlyDictionary<Digest, string[]> Holders, I
     internal IReadOnlyDictionary<int, IReadOnlyList<OutputFile>> Files { get; init; } =
         new Dictionary<int, IReadOnlyList<OutputFile>>();
 
+    /// <summary>The results that are away or lost.</summary>
+    internal IReadOnlyList<MissingResult> Missing { get; init; } = [];
+
     /// <summary>Whether it is known that no running agent holds a file.</summary>
     public bool IsGone(OutputFile file) => !file.IsDirectory && Holders.GetValueOrDefault(file.Digest) is [];
+
+    /// <summary>The missing result that a file belongs to; null if none is known.</summary>
+    internal MissingResult? ResultOf(OutputFile file) => Missing.OrderBy(one => one.IsLost).FirstOrDefault(
+        one => Files.GetValueOrDefault(one.Index)?.Any(listed => listed.Digest == file.Digest) == true);
 
     internal static FileCopies Of(IReadOnlyCollection<DataPlaces> places)
     {

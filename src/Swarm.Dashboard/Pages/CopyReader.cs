@@ -12,16 +12,21 @@ internal static class CopyReader
 
     /// <summary>Locates the outputs of some activities. After a timeout it returns what it has found.</summary>
     internal static async Task<FileCopies> ReadAsync(
-        SwarmClient client, string campaign, IEnumerable<(int Index, string Name)> activities, TimeProvider time,
+        SwarmClient client, string campaign, IReadOnlyList<(int Index, string Name)> activities, TimeProvider time,
         CancellationToken cancellationToken)
     {
         ConcurrentDictionary<int, DataPlaces> found = [];
         ConcurrentBag<string> problems = [];
+        IReadOnlyList<MissingResult> missing = [];
         Fetched<bool> all = await Fetched.OfAsync(
             async limit =>
             {
                 ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxParallelism, CancellationToken = limit };
                 await Parallel.ForEachAsync(activities, bound, LocateAsync);
+                IEnumerable<string> doubted = activities
+                    .Where(one => !found.TryGetValue(one.Index, out DataPlaces? places) || !IsWhole(places))
+                    .Select(one => $"@{one.Index}");
+                missing = await client.Copies.FindMissingAsync(campaign, doubted, onlyOfAbsent: false, limit);
                 return true;
             },
             time,
@@ -30,6 +35,7 @@ internal static class CopyReader
         return FileCopies.Of([.. found.Values]) with
         {
             Problems = [.. late, .. problems.Order(StringComparer.Ordinal)],
+            Missing = missing,
             Files = found.ToDictionary(one => one.Key, one => one.Value.Files),
         };
 
@@ -45,4 +51,7 @@ internal static class CopyReader
             }
         }
     }
+
+    private static bool IsWhole(DataPlaces places) =>
+        !places.Files.Select(file => file.Digest).Except(places.Locations.Select(copy => copy.Digest)).Any();
 }

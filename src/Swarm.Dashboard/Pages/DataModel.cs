@@ -21,7 +21,7 @@ public sealed record DataModel(
         List<ActivitySummary> completed = await ListAsync(new() { Outputs = OutputScope.Final });
         List<ActivitySummary> failed = await ListAsync(new() { States = [ActivityState.Failed], WithPlaces = true });
         FileCopies copies = await CopyReader.ReadAsync(
-            client, id, completed.Select(one => (one.Index, one.Name)), time, cancellationToken);
+            client, id, [.. completed.Select(one => (one.Index, one.Name))], time, cancellationToken);
 
         // The log still names most files of an activity whose holders did not answer in time.
         IReadOnlyList<PublishedFile> logged = copies.Files.Count == completed.Count ? []

@@ -32,20 +32,34 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
-        DataPlaces places = await LocateAsync(cancellationToken).ConfigureAwait(false);
+        DataPlaces? places = null;
         try
         {
+            places = await LocateAsync(cancellationToken).ConfigureAwait(false);
             return await SaveAsync(places, path, cancellationToken).ConfigureAwait(false);
         }
         catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.TransferFailed)
         {
+            // Even the list of the files may be missing, if it is too long for the log.
+            string[] known = MissingResult.Explain(await FindMissingAsync(cancellationToken).ConfigureAwait(false));
+            if (places is null && known.Length == 0)
+            {
+                throw;
+            }
+
+            string remedy = known is [var why] ? $", because {why}."
+                : ". Start the agents that are down ('swarm agent list --all'), and fetch again.";
             throw new SwarmException(
-                lost.Code,
-                $"'{Printable.Of(reference)}' cannot be fetched ({lost.Message}). Start the agents that are down "
-                + "('swarm agent list --all'), and fetch again.",
-                lost);
+                lost.Code, $"'{Printable.Of(reference)}' cannot be fetched ({lost.Message}){remedy}", lost);
         }
     }
+
+    /// <summary>The result that the reference names, if it names one and that is missing.</summary>
+    internal async Task<IReadOnlyList<MissingResult>> FindMissingAsync(CancellationToken cancellationToken) =>
+        !reference.Contains("://", StringComparison.Ordinal) && reference.Split('/') is [var campaign, var activity, ..]
+            ? await client.Copies.FindMissingAsync(campaign, [activity], onlyOfAbsent: false, cancellationToken)
+                .ConfigureAwait(false)
+            : [];
 
     private async Task<IReadOnlyList<string>> SaveAsync(
         DataPlaces places, string path, CancellationToken cancellationToken)

@@ -91,15 +91,19 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             guard.RequireAllSaved();
         }
 
-        return _missing.Count == 0
-            ? saved
-            : throw new SwarmException(
-                ErrorCode.InputMissing,
-                $"The outputs of {_missing.Count} activities are not available"
-                + (saved.Length > 0 && PlacesOf is null ? $"; the others were saved in '{folder}'" : "")
-                + ". Start the agents that hold them and fetch again, or remake them with 'swarm campaign retry'.\n  "
-                + string.Join(
-                    "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
+        if (_missing.Count == 0)
+        {
+            return saved;
+        }
+
+        string why =
+            await client.Copies.ExplainMissingAsync(campaign, _missing.Keys, cancellationToken).ConfigureAwait(false);
+        throw new SwarmException(
+            ErrorCode.InputMissing,
+            $"The outputs of {_missing.Count} activities are not available"
+            + (saved.Length > 0 && PlacesOf is null ? $"; the others were saved in '{folder}'" : "")
+            + $". {why}\n  "
+            + string.Join("\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
     }
 
     /// <inheritdoc cref="FolderUpdate.Abandon"/>

@@ -127,7 +127,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             Directory.CreateDirectory(_files.PathOf(empty));
         }
 
-        RequireComplete(summary.Id);
+        await RequireCompleteAsync(summary.Id, cancellationToken).ConfigureAwait(false);
         _guard.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
 
@@ -140,7 +140,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         string campaign, OutputScope scope, CancellationToken cancellationToken) =>
         client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = scope }, cancellationToken);
 
-    private void RequireComplete(string campaign)
+    private async Task RequireCompleteAsync(string campaign, CancellationToken cancellationToken)
     {
         if (!_unwritten.IsEmpty)
         {
@@ -154,12 +154,14 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
         if (!_missing.IsEmpty)
         {
+            string why = await client.Copies
+                .ExplainMissingAsync(campaign, _missing.Keys.Select(index => $"@{index}"), cancellationToken)
+                .ConfigureAwait(false);
             throw new SwarmException(
                 ErrorCode.InputMissing,
                 $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available"
                 + (_written.IsEmpty ? "" : $"; the others were saved in '{folder}'")
-                + ". Start the agents that hold them and fetch again, or "
-                + "remake them with 'swarm campaign retry'.\n  "
+                + $". {why}\n  "
                 + string.Join("\n  ", _missing.OrderBy(one => one.Key).Take(MaxNamed).Select(one => one.Value)));
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Grpc.Core;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.History;
@@ -76,6 +77,49 @@ public sealed class CopiesTests
 
         await alpha.Client.CopiesAsync(new CopiesRequest { Count = 1 });
         await Until.HoldsAsync(() => KeepersOf(swarm) == 0, s_timeout, "the copies are released");
+    }
+
+    // The agents wait the usual five minutes before they restore a copy, which a first copy must not need.
+    [RequiresTool("nats-server")]
+    public async Task The_usual_count_is_only_advice_until_a_suitable_host_joins_and_gets_the_earlier_results()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        await AdvisesAsync("one copy.*run 'swarm data copies 2'");
+        await Assert.ThrowsAsync<RpcException>(async () => await alpha.Client.CopiesAsync(new() { Count = 3 }));
+        await alpha.Client.CopiesAsync(new CopiesRequest { Count = 2 });
+
+        await RunWithoutWarningAsync(Make("alpha"));
+        Assert.Equal(0, KeepersOf(swarm));
+        await AdvisesAsync("one copy.*swarm invite");
+
+        await swarm.AddAsync("edge", fabric => fabric with { KeepCopies = false });
+        await AdvisesAsync("1 of 2 copies.*'fabric.keepCopies' is false");
+        await RunWithoutWarningAsync(Orders.Sh("make", "echo later > out", "out") with { Placement = new("alpha") });
+
+        LiveAgent archive = await swarm.AddAsync("archive");
+        await Until.HoldsAsync(async () => (await FindingsAsync()).Length == 0, s_timeout, "the advice ends");
+        Assert.True(archive.Holds(s_result) && archive.Holds(Digest.Of("later\n"u8)));
+
+        async Task RunWithoutWarningAsync(ActivitySpec activity)
+        {
+            CampaignQueries ended = await alpha.RunAsync(Orders.Graph([], activity));
+            Assert.Equal(ActivityState.Completed, ended.State);
+            Assert.Empty((await alpha.ShowAsync(new ShowCampaignRequest { Campaign = ended.Graph.Id.Text })).Warnings);
+        }
+
+        async Task<HealthFinding[]> FindingsAsync()
+        {
+            HealthFinding[] findings =
+                [.. (await alpha.Client.SwarmHealthAsync(new())).Findings.Where(one => one.Check == "copies")];
+            Assert.All(findings, one => Assert.True(one.IsNote, one.What));
+            return findings;
+        }
+
+        Task AdvisesAsync(string pattern) => Until.HoldsAsync(
+            async () => await FindingsAsync() is [var one] && Regex.IsMatch($"{one.What} {one.Remedy}", pattern),
+            s_timeout,
+            $"the status says {pattern}");
     }
 
     [RequiresTool("nats-server")]

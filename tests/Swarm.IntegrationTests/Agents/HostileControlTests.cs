@@ -111,6 +111,7 @@ public sealed class HostileControlTests
             ("ActivityLogs", new V1.LogsRequest { Campaign = "known", Activity = "a", Attempt = 1, TailLines = 2 }),
             ("Fetch", new V1.FetchRequest { Reference = "known/a", Offset = 1 }),
             ("Locate", new V1.LocateRequest { Reference = "alpha://campaigns/known/a/x" }),
+            ("FindMissingResults", new V1.MissingResultsRequest { Campaign = "known", Activities = { "a" } }),
             ("Transfers", new V1.TransfersRequest { Campaign = "known" }),
             ("ListAgents", new V1.ListAgentsRequest { All = true }),
             ("ShowOverlay", new V1.ShowOverlayRequest { Picture = true }),

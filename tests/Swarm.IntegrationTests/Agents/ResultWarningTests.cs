@@ -69,8 +69,8 @@ public sealed class ResultWarningTests
         await Assert.ThrowsAsync<SwarmException>(() => SaveAsync(second, "fresh"));
         Assert.Matches("/out' also holds what is not a result of this run: .*d/both.*d/old", Assert.Single(warnings));
         Finding finding = Assert.Single(await AnalyzeAsync(client, second));
-        Assert.Equal(("outputs-lost", "beta"), (finding.Rule, finding.Agent));
-        Assert.Contains($"swarm campaign retry {second.Id}", finding.NextSteps.Select(step => step.Command));
+        Assert.Equal(("outputs-away", "beta"), (finding.Rule, finding.Agent));
+        Assert.Equal($"swarm campaign run FILE --resume {second.Id}", finding.NextSteps[^1].Command);
         Assert.Empty(await AnalyzeAsync(client, first));
 
         static CampaignGraph Make(string line) =>

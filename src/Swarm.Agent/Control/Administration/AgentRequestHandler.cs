@@ -76,7 +76,8 @@ internal sealed class AgentRequestHandler(
                 .Select(one => new V1.DroppedMessages { Reason = one.Reason, Count = (ulong)one.Count }));
         reply.PeerMessagesSent = (ulong)state.PeerMessagesSent();
         reply.Quarantined = store.Quarantined.Count;
-        reply.MissingCopies = copier.Shortfall;
+        reply.MissingCopies =
+            copier.Shortfall is { Length: > 0 } shortfall ? shortfall : copier.Advice?.What ?? "";
         reply.BrokerConnected = eventLog.IsConnected;
         long early = await reader.QueryAsync((core, _) => core.EarlyMessagesDropped, cancellationToken);
         foreach ((string reason, long count) in state.PeerMessagesDropped(early).Where(one => one.Count > 0))

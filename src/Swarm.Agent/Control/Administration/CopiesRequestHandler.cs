@@ -36,7 +36,7 @@ internal sealed class CopiesRequestHandler(ICoreReader reader, SubmissionHandler
         CampaignPreconditions.RequireProtocol(queries, "copies of results", ProtocolVersion.Copies);
         int agents = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0);
         return count is < 1 or > ActivitySpec.MaxCopies ? $"the count must be 1 to {ActivitySpec.MaxCopies}"
-            : count > Math.Max(1, agents)
+            : count > Math.Max(ActivitySpec.UsualCopies, agents)
                 ? $"{count} copies need {count} agents, and the swarm has {agents} apart from pilots: start more "
                     + "agents, or set a lower count"
             : null;

@@ -1,25 +1,170 @@
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
+using Swarm.Core;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
+using Swarm.Core.Views;
 
 namespace Swarm.Agent.Control.Campaigns;
 
-/// <summary>Finds the results of a campaign that no reachable agent holds, for a retry to make again.</summary>
+/// <summary>Finds the results of a campaign that no reachable agent holds, for a retry and for the views.</summary>
 internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies)
 {
+    /// <summary>The most results that one description covers.</summary>
+    internal const int MaxDescribed = 5000;
+
+    private const int MaxDescribedFiles = 100_000;
+    private const int MaxAwaited = 3;
+
+    /// <summary>The newest process of every agent that the log knows.</summary>
+    internal static IEnumerable<Member> EverSeen(CoreQueries queries) =>
+        queries.Candidates.Concat(queries.Departures.Select(gone => gone.Member));
+
+    /// <summary>Whether an agent is a member that has not left, and is not suspected.</summary>
+    internal static bool IsRunning(AgentCore core, AgentId agent, Instant now) => agent == core.Self.Agent
+        || (core.Queries.View.Find(agent) is { } member && core.Queries.Candidates.Any(one => one.Key == member.Key)
+            && !core.Queries.IsSuspected(agent, now));
+
     /// <summary>The lost results among those of the named activities, or else among the saved and unread ones.</summary>
     /// <returns>Those that can be made again now, and a sentence about the others, which may be empty.</returns>
     internal async Task<(LostOutput[] Lost, string Warning)> FindAsync(
         CampaignId id, IReadOnlyList<int> named, CancellationToken cancellationToken)
     {
-        Result[] results = await reader.QueryAsync((core, _) => ResultsOf(core.Queries, id, named), cancellationToken);
+        Result[] results = await reader.QueryAsync(
+            (core, _) => ResultsOf(core.Queries, id, named, (campaign, wanted) =>
+                wanted.Where(index => campaign.CanRemake(index, core.Queries.Protocol))),
+            cancellationToken);
         if (results.Length == 0 || await copies.BeginSurveyAsync(cancellationToken) is not { } survey)
         {
             return ([], "");
         }
 
+        (List<Result> missing, HashSet<AgentId> silent) = await SurveyAsync(id, results, survey, cancellationToken);
+        Result[] ready =
+            [.. missing.Where(one => one.CanRun && !silent.Contains(one.Holder)).Take(LostOutput.MaxReported)];
+        string warning = missing.Except(ready).FirstOrDefault() is not { } left ? ""
+            : $"The outputs of {missing.Count - ready.Length} activities are not available and are not made again. "
+                + $"For '{Printable.Of(left.Name, 60)}', {Explain(left, silent)}";
+        return ([.. ready.Select(one => new LostOutput(one.Index, one.Attempt, IsDenied: false))], warning);
+    }
+
+    /// <summary>Says which of the same results are away, and which are lost.</summary>
+    /// <param name="id">The campaign.</param>
+    /// <param name="named">The activities; empty for those with final outputs.</param>
+    /// <param name="onlyOfAbsent">Whether a running member is believed to hold what it made.</param>
+    /// <param name="survey">Asks the other members. Several calls may share it, one after another.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
+    internal async Task<MissingResult[]> DescribeAsync(
+        CampaignId id,
+        IReadOnlyList<int> named,
+        bool onlyOfAbsent,
+        HolderSurvey survey,
+        CancellationToken cancellationToken)
+    {
+        Result[] results = await reader.QueryAsync(
+            (core, now) => ResultsOf(
+                core.Queries, id, named, (campaign, wanted) => Choose(core, now, campaign, wanted, onlyOfAbsent)),
+            cancellationToken);
+        (List<Result> missing, HashSet<AgentId> silent) = await SurveyAsync(id, results, survey, cancellationToken);
+        return missing.Count == 0 ? [] : await reader.QueryAsync(
+            (core, _) => Describe(core.Queries, id, missing, silent, survey), cancellationToken);
+    }
+
+    // The outputs of work for another site are released when they have gone home.
+    private static IEnumerable<int> Choose(
+        AgentCore core, Instant now, CampaignQueries campaign, IEnumerable<int> wanted, bool onlyOfAbsent)
+    {
+        HashSet<AgentId?> running =
+            [.. core.Queries.View.Members.Select(one => one.Agent).Where(agent => IsRunning(core, agent, now))];
+        int files = 0;
+        return wanted.Where(index => campaign.Owner.Site is null && !campaign.Graph.Activities[index].IsIntermediate)
+            .Select(campaign.Activity)
+            .Where(one => one.Outputs is { Count: > 0 } && !(onlyOfAbsent && running.Contains(one.Agent)))
+            .OrderBy(one => running.Contains(one.Agent)).Take(MaxDescribed)
+            .TakeWhile(one => (files += one.Outputs!.Count) - one.Outputs.Count < MaxDescribedFiles)
+            .Select(one => one.Id.Index);
+    }
+
+    // Only the keepers know of copies, so any absent agent that could be one may hold a result that has copies.
+    // So may it hold what a pilot or a linked site has handed over.
+    private MissingResult[] Describe(
+        CoreQueries queries, CampaignId id, List<Result> missing, HashSet<AgentId> silent, HolderSurvey survey)
+    {
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, id.Text);
+        Member[] hosts = [.. EverSeen(queries).Where(one => one.Capabilities.EndsMicros == 0)];
+        Member[] absent =
+        [
+            .. hosts.Where(one => one.Agent != self.Agent && !survey.Answers(one.Agent)
+                && queries.GetEvictionReason(one.Agent) is null),
+        ];
+        AgentId[] keepers =
+            [.. absent.Where(one => one.Capabilities.Allow.Names(campaign.Owner)).Select(one => one.Agent)];
+        return
+        [
+            .. from result in missing.OrderBy(one => one.Index)
+               let count = campaign.Graph.Activities[result.Index].Copies
+               let isAway = absent.Any(one => one.Agent == result.Holder)
+                   || (silent.Contains(result.Holder) && hosts.All(one => one.Agent != result.Holder))
+               let hasCopies = (count > 0 ? count : queries.Copies) > 1 || hosts.All(one => one.Agent != result.Holder)
+               let awaited = (isAway ? [result.Holder] : Array.Empty<AgentId>()).Union(hasCopies ? keepers : [])
+               select new MissingResult(
+                   id.Text,
+                   result.Index,
+                   result.Name,
+                   result.Holder.Text,
+                   [.. awaited.Take(MaxAwaited).Select(agent => agent.Text)])
+               {
+                   CanRetry = result.CanRun && campaign.CanRemake(result.Index, queries.Protocol),
+                   IsFinal = IsFinal(campaign, result.Index),
+               },
+        ];
+    }
+
+    private static string Explain(Result left, HashSet<AgentId> silent) =>
+        silent.Contains(left.Holder) ? $"agent '{left.Holder}' did not answer: retry again in a few seconds"
+        : !left.CanRun && left.Holder.IsSite ? "no member or linked site can run it: see 'swarm site list'"
+        : !left.CanRun ? $"no member can run it: start agent '{left.Holder}'"
+        : $"retry again: one retry makes at most {LostOutput.MaxReported} results";
+
+    // An upload has its result at its destination, so it is repeated only on request.
+    private static bool IsFinal(CampaignQueries campaign, int index) =>
+        !campaign.Graph.Activities[index].Outputs.Any(output => output is DataRef.Uri)
+        && ActivityListing.HasResults(campaign, index);
+
+    private static Result[] ResultsOf(
+        CoreQueries queries,
+        CampaignId id,
+        IReadOnlyList<int> named,
+        Func<CampaignQueries, IEnumerable<int>, IEnumerable<int>> choose)
+    {
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, id.Text);
+        CampaignGraph graph = campaign.Graph;
+        IEnumerable<int> wanted = named.Count > 0 ? named.Distinct()
+            : Enumerable.Range(0, graph.Activities.Count).Where(index => IsFinal(campaign, index));
+        return
+        [
+            .. from index in choose(campaign, wanted)
+               let activity = campaign.Activity(index)
+               where activity is { State: ActivityState.Completed, Outputs.Count: > 0 }
+               let spec = graph.Activities[index]
+               select new Result(
+                   index,
+                   spec.Name,
+                   activity.Attempt,
+                   activity.Agent!.Value,
+                   activity.Outputs!,
+                   queries.View.Members.Any(member => queries.GetRefusalReason(member, campaign.Owner, spec) is null)
+                       || queries.Sites.Links.Any(
+                           link => queries.Sites.GetRefusalReason(link, graph, campaign.Owner, spec) is null)),
+        ];
+    }
+
+    // Also returns the producers that were asked, and did not answer.
+    private async Task<(List<Result> Missing, HashSet<AgentId> Silent)> SurveyAsync(
+        CampaignId id, Result[] results, HolderSurvey survey, CancellationToken cancellationToken)
+    {
         HashSet<AgentId> holders = [.. results.Select(result => result.Holder)];
         AgentId[] asked = [.. holders.Where(survey.Answers)];
         List<Result> missing = [.. await FindMissingAsync(results, survey, holders, cancellationToken)];
@@ -37,45 +182,7 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
             }
         }
 
-        Result[] ready =
-            [.. missing.Where(one => one.CanRun && !silent.Contains(one.Holder)).Take(LostOutput.MaxReported)];
-        string warning = missing.Except(ready).FirstOrDefault() is not { } left ? ""
-            : $"The outputs of {missing.Count - ready.Length} activities are not available and are not made again. "
-                + $"For '{Printable.Of(left.Name, 60)}', {Explain(left, silent)}";
-        return ([.. ready.Select(one => new LostOutput(one.Index, one.Attempt, IsDenied: false))], warning);
-    }
-
-    private static string Explain(Result left, HashSet<AgentId> silent) =>
-        silent.Contains(left.Holder) ? $"agent '{left.Holder}' did not answer: retry again in a few seconds"
-        : !left.CanRun && left.Holder.IsSite ? "no member or linked site can run it: see 'swarm site list'"
-        : !left.CanRun ? $"no member can run it: start agent '{left.Holder}'"
-        : $"retry again: one retry makes at most {LostOutput.MaxReported} results";
-
-    // An upload has its result at its destination, so it is repeated only on request.
-    private static Result[] ResultsOf(CoreQueries queries, CampaignId id, IReadOnlyList<int> named)
-    {
-        CampaignQueries campaign = CampaignSelector.Campaign(queries, id.Text);
-        CampaignGraph graph = campaign.Graph;
-        IEnumerable<int> wanted = named.Count > 0 ? named.Distinct() : Enumerable.Range(0, graph.Activities.Count)
-            .Where(index => !graph.Activities[index].Outputs.Any(output => output is DataRef.Uri)
-                && ActivityListing.HasResults(campaign, index));
-        return
-        [
-            .. from index in wanted
-               where campaign.CanRemake(index, queries.Protocol)
-               let activity = campaign.Activity(index)
-               where activity.Outputs is { Count: > 0 }
-               let spec = graph.Activities[index]
-               select new Result(
-                   index,
-                   spec.Name,
-                   activity.Attempt,
-                   activity.Agent!.Value,
-                   activity.Outputs!,
-                   queries.View.Members.Any(member => queries.GetRefusalReason(member, campaign.Owner, spec) is null)
-                       || queries.Sites.Links.Any(
-                           link => queries.Sites.GetRefusalReason(link, graph, campaign.Owner, spec) is null)),
-        ];
+        return (missing, silent);
     }
 
     private async Task<Result[]> FindMissingAsync(

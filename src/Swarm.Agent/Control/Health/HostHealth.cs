@@ -96,6 +96,11 @@ internal sealed class HostHealth(
             yield return Problem(Protocol.HealthFindings.Copies, _name, $"at {_name}: {shortfall}", copier.Remedy);
         }
 
+        if (copier.Advice is var (what, remedy))
+        {
+            yield return Problem(Protocol.HealthFindings.Copies, _name, $"at {_name}: {what}", remedy).AsNote();
+        }
+
         if (orphans.FindFolders() is [var first, ..] folders)
         {
             string more = folders.Length > 1 ? $" and {folders.Length - 1} more" : "";

@@ -7,7 +7,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Health;
 
-/// <summary>Checks members, work, triggers and linked sites, as the commands that list them show them.</summary>
+/// <summary>Checks members, copies, work, triggers and linked sites, as their own commands show them.</summary>
 internal static class StateChecks
 {
     private const int MaxCauses = 20;
@@ -41,6 +41,23 @@ internal static class StateChecks
                 $"examine its host, then run 'swarm agent pardon {name}' or 'swarm agent evict {name}'"),
             _ => null,
         };
+
+    /// <summary>The advice for a swarm in which all results have one copy.</summary>
+    internal static V1.HealthFinding? OfCopies(CoreQueries queries)
+    {
+        const string What = "results have one copy, and are lost with the disk of their host";
+        const string Add = "start a second host or add one with 'swarm invite NEW'";
+        bool isAlone = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0) < 2;
+        string? remedy = (queries.Copies, isAlone) switch
+        {
+            (1, false) => $"run 'swarm data copies {ActivitySpec.UsualCopies}'",
+            (1, true) => $"run 'swarm data copies {ActivitySpec.UsualCopies}', and {Add}",
+            (ActivitySpec.UsualCopies, true) =>
+                $"{Add}; 'swarm data copies' is {queries.Copies}, so it then gets a copy of each if it has room",
+            _ => null,
+        };
+        return remedy is null ? null : Problem(Protocol.HealthFindings.Copies, "", What, remedy).AsNote();
+    }
 
     internal static V1.HealthFinding? Of(V1.SiteEntry site) => site.State switch
     {

@@ -22,6 +22,7 @@ internal sealed class SwarmHealth(
     ICoreReader reader,
     HostHealth host,
     HealthSurvey survey,
+    ResultCheck results,
     PoolRequestHandler pool,
     SiteRequestHandler sites,
     RetentionHold hold,
@@ -71,7 +72,7 @@ internal sealed class SwarmHealth(
         bool IsVisible(V1.HealthFinding finding) => finding.Check switch
         {
             HealthFindings.Trigger or HealthFindings.DataSet => visible.Contains(finding.Subject),
-            HealthFindings.Work =>
+            HealthFindings.Work or HealthFindings.AwayResult or HealthFindings.LostResult =>
                 CampaignPermissions.GetRefusalReason(caller, new CampaignOwner(finding.Subject, []), "") is null,
             _ => true,
         };
@@ -82,6 +83,8 @@ internal sealed class SwarmHealth(
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
         Task<(V1.SwarmHealthReply, AgentId[], string[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
+        Task<V1.HealthFinding[]> missing =
+            asksPeers && seen.IsMember ? results.RunAsync(cancellationToken) : Task.FromResult<V1.HealthFinding[]>([]);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
@@ -96,6 +99,8 @@ internal sealed class SwarmHealth(
         [
             .. HealthFindings.OfLog(log),
             await retention,
+            seen.Copies,
+            .. await missing,
 
             // Until it has joined, an agent may have compared its receipts with a replica that lags.
             seen.IsMember ? LostSubmissions.Check(own.Lost.Concat(others.Lost)) : null,
@@ -190,7 +195,8 @@ internal sealed class SwarmHealth(
             ],
             [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
             queries.Triggers.All.Any() ? queries.Headers : null,
-            [.. queries.Candidates.Select(member => member.Agent.Text)]);
+            [.. queries.Candidates.Select(member => member.Agent.Text)],
+            core.Self != default && queries.View.Has(core.Self) ? StateChecks.OfCopies(queries) : null);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -218,5 +224,5 @@ internal sealed class SwarmHealth(
 
     private sealed record Seen(
         bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
-        HeaderList? Headers, HashSet<string> Candidates);
+        HeaderList? Headers, HashSet<string> Candidates, V1.HealthFinding? Copies);
 }
