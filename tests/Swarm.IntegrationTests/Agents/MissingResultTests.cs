@@ -103,6 +103,10 @@ public sealed class MissingResultTests
 
         await swarm.AddAsync("keeper");
         Assert.Equal("result-lost", Assert.Single(await FindingsAsync(alpha)).Check);
+
+        // Another campaign makes the same bytes, as a resume does.
+        await RunAsync(alpha, Make("single", "alpha"));
+        Assert.Empty(await FindingsAsync(alpha));
     }
 
     private static ActivitySpec Make(string text, string? agent = null)

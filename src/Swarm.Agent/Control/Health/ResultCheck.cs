@@ -92,12 +92,13 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
             _due[header.Id] = header;
         }
 
-        // Files are also removed and restored by hand, which the log does not show.
+        // Files are also removed and restored by hand, and a campaign that has ended may have made another's again.
+        bool hasNews = _due.Count > 0;
         CampaignHeader[] order =
         [
             .. _due.Values.OrderBy(one => _slow.Contains(one.Id)).ThenByDescending(one => one.Accepted),
             .. _verdicts.Values.Where(one => IsWatched(one.Header.Id) && !_due.ContainsKey(one.Header.Id)
-                    && time.GetElapsedTime(one.CheckedAt) > s_maxAge)
+                    && (time.GetElapsedTime(one.CheckedAt) > s_maxAge || (hasNews && one.Missing.Length > 0)))
                 .OrderBy(one => one.CheckedAt).Select(one => one.Header),
         ];
         foreach (CampaignHeader header in order.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < s_budget))
