@@ -43,7 +43,7 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     /// <summary>The site of a remote owner, whose name is <c>user@site</c>; null for a user of this swarm.</summary>
     public string? Site => Name.IndexOf(SiteNames.OwnerSeparator) is >= 0 and var at ? Name[(at + 1)..] : null;
 
-    /// <summary>A user of a site as other sites know them. Only the group that takes rights away crosses sites.</summary>
+    /// <summary>A user of a site as other sites know them. Of the groups, only "sandboxed" crosses sites.</summary>
     public static CampaignOwner Remote(string user, string site, bool isConfined = false) =>
         new(SiteNames.Owner(user, site), isConfined ? [Sandboxed] : []);
 

@@ -206,10 +206,10 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
         }
 
         ProvidedOutputs? earlier = order is { Reuse: null, Checkpoint: { } saved } ? new(saved.Files, null) : null;
+        CampaignOwner owner = CampaignOwner.Remote(order.Owner.Name, name, isConfined);
         return new(delegation.ToCampaign(provided, earlier), Digest.Of(RootOf(delegation.Id.Text)))
         {
-            Owner = CampaignOwner.Remote(order.Owner.Name, name, isConfined)
-                with { Proof = new([RootOf(name)], default) },
+            Owner = owner with { Proof = new([RootOf(name)], default) },
         };
     }
 

@@ -90,7 +90,8 @@ public sealed class ColleagueTests
         }
 
         Digest open = Digest.Of("for all"u8);
-        foreach (Digest own in new[] { Digest.Of("gnola tnes"u8), Digest.Of("sent along"u8), Digest.Of("put by hand"u8) })
+        Digest[] hers = [Digest.Of("gnola tnes"u8), Digest.Of("sent along"u8), Digest.Of("put by hand"u8)];
+        foreach (Digest own in hers)
         {
             Assert.Equal(own, await FetchAsync(own));
         }

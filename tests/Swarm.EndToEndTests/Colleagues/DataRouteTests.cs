@@ -129,10 +129,12 @@ public sealed class DataRouteTests
     private async Task<ChildProgram> AddPlacesAsync()
     {
         await _facility.AddHostAsync("edge");
-        TestHome login = await _facility.AddHostAsync("login", "--set", "workers.only=true", "--set", "fabric.root=root");
+        TestHome login =
+            await _facility.AddHostAsync("login", "--set", "workers.only=true", "--set", "fabric.root=root");
         (await login.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
         TestHome site = await _facility.FoundAsync("hpc", "node", Support.LinkedSites.AllowFlags);
-        string token = (await site.RunAsync("site", "invite", "lab", "--as", "hpc", "--cores", "4")).AssertSuccess().Output;
+        string token =
+            (await site.RunAsync("site", "invite", "lab", "--as", "hpc", "--cores", "4")).AssertSuccess().Output;
         (await _facility[Operator].RunWithInputAsync(token, "site", "link", "-")).AssertSuccess();
         await Until.HoldsAsync(
             async () => (await _facility[Operator].RunAsync("site", "list")).Output.Contains("connected"),

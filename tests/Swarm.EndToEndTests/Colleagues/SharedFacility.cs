@@ -54,9 +54,9 @@ internal sealed class SharedFacility : IAsyncDisposable
     internal async Task<TestHome> FoundAsync(string name, string agent, params string[] flags)
     {
         TestHome home = Add(name);
-        (await home.RunAsync(
-            ["init", "--name", agent, .. s_onLoopback, "--accept-data-loss", "--set", $"fabric.root={home.File("root")}",
-                .. flags])).AssertSuccess();
+        string[] root = ["--set", $"fabric.root={home.File("root")}"];
+        (await home.RunAsync(["init", "--name", agent, .. s_onLoopback, "--accept-data-loss", .. root, .. flags]))
+            .AssertSuccess();
         return home;
     }
 

@@ -132,11 +132,12 @@ public sealed class ColleagueFileTests : IAsyncLifetime
     }
 
     [RequiresTool("bwrap")]
-    public async Task A_read_only_folder_does_not_show_a_file_that_arrives_while_the_program_runs()
+    public async Task A_read_only_folder_is_not_mounted_whole_because_that_would_show_the_files_that_arrive_later()
     {
         Enumerable.Range(0, 100).ToList().ForEach(i => SetMode(_holder.Write($"open/{i}", $"{i}"), "444"));
-        ActivitySpec spec = Orders.Sh("read", "grep -c ' [^ ]*/open ' /proc/self/mountinfo > n; ls open | wc -l >> n", "n")
-            with { Inputs = [ActivityInput.Of(DataRef.Parse("alpha://open")) with { IsReadOnly = true }] };
+        const string CountMountsAndFiles = "grep -c ' [^ ]*/open ' /proc/self/mountinfo > n; ls open | wc -l >> n";
+        ActivityInput folder = ActivityInput.Of(DataRef.Parse("alpha://open")) with { IsReadOnly = true };
+        ActivitySpec spec = Orders.Sh("read", CountMountsAndFiles, "n") with { Inputs = [folder] };
 
         async Task<Digest> RunAsync(CampaignOwner user) =>
             Assert.Single((await _holder.Succeed(Orders.Single(spec) with { Owner = user })).Files!).Digest;

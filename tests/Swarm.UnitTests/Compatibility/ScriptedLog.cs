@@ -314,10 +314,10 @@ internal sealed class ScriptedLog
         Append("b", new LogEntry.Delegated("hpc", [(activity, campaign.Activities[1].Attempt)]));
         CampaignId hosted = Delegation.IdOf("hpc", DigestOf(41), _a, activity, default);
         CampaignGraph graph = CampaignGraph.Create(hosted, "guest", [Step("work")], []);
+        bool isConfined = _log.State.Views.Protocol >= ProtocolVersion.SandboxedGuests;
         Append("b", new LogEntry.CampaignSubmitted(graph, DigestOf(42))
         {
-            Owner = CampaignOwner.Remote("bob", "hpc", _log.State.Views.Protocol >= ProtocolVersion.SandboxedGuests)
-                with { Proof = proof },
+            Owner = CampaignOwner.Remote("bob", "hpc", isConfined) with { Proof = proof },
         });
         TakeSnapshot();
         Append("b", new LogEntry.SiteReported("hpc", SiteEvent.Lost));

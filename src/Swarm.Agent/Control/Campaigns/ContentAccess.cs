@@ -27,7 +27,8 @@ internal sealed class ContentAccess(
 
     /// <summary>Whether a user may have some content.</summary>
     /// <exception cref="SwarmException">The broker or the archive does not answer.</exception>
-    internal async ValueTask<bool> AllowsAsync(CampaignOwner user, Digest digest, CancellationToken cancellationToken) =>
+    internal async ValueTask<bool> AllowsAsync(
+        CampaignOwner user, Digest digest, CancellationToken cancellationToken) =>
         Grants.Allows(user, digest) || (await FindForeignAsync(user, [digest], null, cancellationToken)).Count == 0;
 
     /// <summary>Requires that. The refusal does not tell whether the content exists.</summary>

@@ -24,7 +24,7 @@ internal sealed class CertificateMonitor(TrustStore trust)
     internal Registration Register(CertificateVerdict verdict, CancellationToken cancellationToken) =>
         Add(new(this, verdict, cancellationToken));
 
-    /// <summary>The same for a session that only a revocation ends, because its caller could not begin another.</summary>
+    /// <summary>Watches a user's call, which outlasts the certificate's expiry but not its revocation.</summary>
     internal Registration RegisterUntilRevoked(CertificateVerdict verdict, CancellationToken cancellationToken) =>
         Add(new(this, verdict, cancellationToken) { OutlivesExpiry = true });
 

@@ -3,7 +3,7 @@ namespace Swarm.Agent.Storage.Ownership;
 /// <summary>What a user may read at and below a path.</summary>
 /// <param name="Files">The files and empty folders.</param>
 /// <param name="Omitted">How many files are left out because they belong to other users.</param>
-/// <param name="IsMountable">Whether a mount of the path shows these files, and none that the user may not read.</param>
+/// <param name="IsMountable">Whether a mount of the path shows these files, and never any others.</param>
 internal sealed record ReadableFiles(IReadOnlyList<FoundFile> Files, int Omitted, bool IsMountable)
 {
     /// <summary>Everything at and below a real path, except agents' internal and campaign folders.</summary>
