@@ -46,19 +46,24 @@ public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHe
         Assert.Equal("upload of operator\n", await FetchAsync(swarm, UploadOf("operator")));
         Assert.Equal("upload of ann\n", await FetchAsync(swarm, UploadOf("ann")));
 
-        Assert.Equal("NOTES OF ANN\n", await FetchAsAnnAsync("of-ann/shout/loud.txt"));
-        Assert.Equal("published by ann\n", await FetchAsAnnAsync("first://shared/ann.txt"));
-        (await GetAsAnnAsync("of-operator/shout/loud.txt")).AssertRefused(77);
+        Assert.Equal("NOTES OF ANN\n", await FetchAsAsync("ann", "of-ann/shout/loud.txt"));
+        (await GetAsAsync("ann", "of-operator/shout/loud.txt")).AssertRefused(77);
+
+        // Both published files are world-readable, and only the log says whose they are.
+        Assert.Equal("published by ann\n", await FetchAsAsync("ann", "first://shared/ann.txt"));
+        Assert.Equal("published by operator\n", await FetchAsAsync("bob", "first://shared/operator.txt"));
+        (await GetAsAsync("bob", "first://shared/ann.txt")).AssertRefused(77);
+        (await GetAsAsync("bob", UploadOf("ann"))).AssertRefused(77);
 
         string UploadOf(string user) => File.ReadAllText(swarm.Home.File($"init/upload-of-{user}")).Trim();
 
-        Task<CommandResult> GetAsAnnAsync(string reference) =>
-            swarm.Home.RunAsAsync("ann", "data", "get", reference, "of-ann.txt", "--agent", "first");
+        Task<CommandResult> GetAsAsync(string user, string reference) =>
+            swarm.Home.RunAsAsync(user, "data", "get", reference, "fetched.txt", "--agent", "first");
 
-        async Task<string> FetchAsAnnAsync(string reference)
+        async Task<string> FetchAsAsync(string user, string reference)
         {
-            (await GetAsAnnAsync(reference)).AssertSuccess();
-            return File.ReadAllText(swarm.Home.File("of-ann.txt"));
+            (await GetAsAsync(user, reference)).AssertSuccess();
+            return File.ReadAllText(swarm.Home.File("fetched.txt"));
         }
     }
 
@@ -81,6 +86,7 @@ public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHe
                 [
                     (Operator, ["founder", "operator"], home.File("data/swarm/user")),
                     ("ann", ["sandboxed"], $"{home.DataOf("ann").Value}/swarm/user"),
+                    ("bob", ["sandboxed"], $"{home.DataOf("bob").Value}/swarm/user"),
                 ]);
 
             // The remembered ports may be taken here.
