@@ -372,13 +372,13 @@ public sealed partial class Activity
         (int Column, string Name)[] columns =
         [
             .. from column in sheet.Named
-               group column by string.Concat(
-                   sheet.NameOf(column).Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c)) into alike
-               let isUsed = command.Contains($"{{{alike.Key}}}", StringComparison.Ordinal)
+               group column by Placeholder(sheet.NameOf(column)) into alike
+               let isUsed = IsUsed(alike.Key)
                let column = isUsed ? sheet.OneOf(alike.Key, [.. alike]) : alike.First()
                where isUsed || !sheet.Any(row => ElementGrid.ContainsSeparator(row.Cells[column]))
                select (column, alike.Key),
         ];
+        sheet.RefuseTitle(title => IsUsed(Placeholder(title)) && columns.All(one => one.Name != Placeholder(title)));
         _draft.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row.Cells[one.Column]))
             .FirstOrDefault(ElementGrid.ContainsSeparator);
         _draft.HasGrid = true;
@@ -387,6 +387,11 @@ public sealed partial class Activity
             [.. columns.Select(one => one.Name)],
             [.. sheet.Select(row => string.Join('\t', columns.Select(one => row.Cells[one.Column])))]);
         return this;
+
+        bool IsUsed(string name) => command.Contains($"{{{name}}}", StringComparison.Ordinal);
+
+        static string Placeholder(string column) =>
+            string.Concat(column.Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c));
     }
 
     /// <summary>Gives a map this many elements, which differ only in <c>{index}</c>.</summary>

@@ -67,6 +67,20 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
                 + Printable.Of(string.Join(", ", columns.Select(i => $"'{NameOf(i)}' is column {i + 1}")), 400)
                 + ". Rename all but one of them.");
 
+    /// <summary>Refuses a title that is asked for as a column: it looks the same as a header with one name.</summary>
+    /// <exception cref="SwarmException">There is such a title.</exception>
+    internal void RefuseTitle(Func<string, bool> isAskedFor)
+    {
+        if (Table.Titles.FirstOrDefault(title => isAskedFor(title.Cells[0])) is { } line)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"The sample sheet '{Printable.Of(FileName)}' has only the name '{Printable.Of(line.Cells[0], 60)}' in "
+                + $"line {line.Line}, so that line looks like a title, and line {Table.Header.Line} like the header. "
+                + $"Name the other columns in line {line.Line} too.");
+        }
+    }
+
     private int Find(string column)
     {
         int[] alike = [.. _anyCase[column]];
@@ -75,6 +89,7 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
             return OneOf(column, Array.FindAll(alike, i => NameOf(i) == column) is [_, ..] exact ? exact : alike);
         }
 
+        RefuseTitle(title => title.Equals(column, StringComparison.OrdinalIgnoreCase));
         string preamble = !Table.HasPreamble ? ""
             : $" Line {Table.Header.Line} is its header, because the text above looks like a comment or a title. If "
                 + "that is the header, name all its columns, and put a name that starts with '#' in double quotes.";

@@ -66,7 +66,7 @@ internal sealed partial class SheetReader(string name)
                     ? throw NoRows(heading is null ? "is empty" : $"has an empty section in line {firstLine}")
                     : SheetSections.HoldsSettings(heading) ? SheetSections.SettingsOf(heading, rows, dialect)
                     : TableOf(rows, dialect);
-                bool hasPreamble = text.AsSpan(0, start).Contains('#') || table.Header.Line > rows[0].Line;
+                bool hasPreamble = text.AsSpan(0, start).Contains('#') || table.Titles.Count > 0;
                 return new SampleSheet(
                     name, folder, table with { DoubtfulComments = comments, HasPreamble = hasPreamble });
             }
@@ -97,11 +97,6 @@ internal sealed partial class SheetReader(string name)
 
     private SheetTable TableOf(List<SheetRecord> rows, SheetDialect dialect)
     {
-        if (rows.Count < 2)
-        {
-            throw NoRows("has no row below its header");
-        }
-
         // A spreadsheet pads a title above the table to the table's width.
         int first = rows.FindIndex(row => row.Cells.Count(cell => cell.Length > 0) > 1);
         first = first > 0 && first < rows.Count - 1 && rows[first].Cells.All(cell => !IsNumber(cell))
@@ -113,19 +108,28 @@ internal sealed partial class SheetReader(string name)
             // A value under an empty name is valid. In a row of another length than the header, it was shifted.
             if (cells.Length < named || (WidthOf(cells) > named && cells.Length != header.Length))
             {
+                string tooMany =
+                    $"name every column, and put double quotes around a value that contains a {dialect.Name}";
                 throw Refusal(
                     $"has {cells.Length} value(s) in line {line}, but {named} column(s) in line {headerLine}",
                     SheetChecks.IsDashes(cells) ? "Remove this line of dashes"
                     : header.Length == 1 && line == rows[1].Line
                         ? $"Remove line {headerLine} if it is a title or a code fence, or else name every column"
+                    : rows.Skip(first + 1).All(row => row.Cells.Length == header.Length + 1)
+                        ? $"If each row begins with a row name, as R writes them, put a {dialect.Name} at the start "
+                            + $"of line {headerLine}, or write it with row.names = FALSE. Otherwise {tooMany}"
                     : cells.Length < named
                         ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {dialect.Name} "
                             + "for each empty one"
-                        : $"Name every column, and put double quotes around a value that contains a {dialect.Name}");
+                        : char.ToUpperInvariant(tooMany[0]) + tooMany[1..]);
             }
         }
 
-        return new SheetTable(dialect, rows[first], rows[(first + 1)..]);
+        // A note beside the table is no sample.
+        SheetRecord[] samples =
+            [.. rows.Skip(first + 1).Where(row => header.Zip(row.Cells).Any(one => one is ([_, ..], [_, ..])))];
+        return samples.Length == 0 ? throw NoRows("has no row below its header")
+            : new SheetTable(dialect, rows[first], samples) { Titles = rows[..first] };
     }
 
     // The header is the first line that is not blank, a comment or Excel's "sep=" line. Its likeliest delimiter comes

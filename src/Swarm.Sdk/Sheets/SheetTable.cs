@@ -9,6 +9,9 @@ internal sealed record SheetTable(SheetDialect Dialect, SheetRecord Header, IRea
     /// <summary>The lines among its rows that were skipped as comments, although they could be samples.</summary>
     internal IReadOnlyList<int> DoubtfulComments { get; init; } = [];
 
+    /// <summary>The lines with one value above the header, which were skipped as titles.</summary>
+    internal IReadOnlyList<SheetRecord> Titles { get; init; } = [];
+
     /// <summary>Whether a comment or a title above the header was skipped.</summary>
     internal bool HasPreamble { get; init; }
 }

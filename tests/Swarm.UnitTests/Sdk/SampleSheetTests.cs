@@ -35,6 +35,9 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("sample,site,a;b;c;d\ns1,Zürich,x\ns2,\"Lima, Peru\",y\n")]
     [InlineData("# of reads,sample,site\n7,s1,Zürich\n8,s2,\"Lima, Peru\"\n")]
     [InlineData("\"sample\"\t\"site\"\tnote\n\"s1\"\tZürich\t\"a\nb\"\ns2\t\"Lima, Peru\"\t\"c\td\"\n")]
+    [InlineData("sample,site,,\ns1,Zürich,,\n,,,remember to rerun\ns2,\"Lima, Peru\",,\n")]
+    [InlineData(",sample,site\n0,s1,Zürich\n1,s2,\"Lima, Peru\"\n2,,\n")]
+    [InlineData("\t\"sample\"\t\"site\"\n\"1\"\t\"s1\"\t\"Zürich\"\n\"2\"\t\"s2\"\t\"Lima, Peru\"\n")]
     public void Layouts_read_like_the_clean_file(string text) => AssertClean(Read(text));
 
     [Theory]
@@ -77,6 +80,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,a\n1,1\n1,2\n", "a", "the column 'a' twice, with different values in line 3")]
     [InlineData("Id,ID\n1,2\n", "id", "'Id' is column 1, 'ID' is column 2")]
     [InlineData("# id,site\nfirst,Oslo\nnext,Lima\n", "site", "Line 2 is its header")]
+    [InlineData("sample,,\nliver,a.fq,x\nbrain,b.fq,y\n", "Sample", "Name the other columns in line 1 too")]
     public void A_column_that_is_asked_for_must_be_unambiguous(string text, string column, string expected)
     {
         SampleRow row = Read(text)[0];
@@ -93,6 +97,18 @@ public sealed class SampleSheetTests : IDisposable
 
         Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {a_b}").ForEach(sheet));
         Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {n}").ForEach(sheet));
+    }
+
+    [Fact]
+    public void A_map_that_names_a_title_is_refused_unless_a_column_has_that_name()
+    {
+        Campaign.Map("m", "echo {sample}").ForEach(Read("sample,\n" + Clean));
+        SampleSheet sheet = Read("sample,,\nliver,a.fq,x\nbrain,b.fq,y\n");
+
+        Assert.Contains(
+            "only the name 'sample' in line 1, so that line looks like a title",
+            Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {sample}").ForEach(sheet)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,6 +167,9 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,b\n\n", "no row below its header")]
     [InlineData("a,b\n1,2\n\n3\n", "1 value(s) in line 4, but 2 column(s) in line 1. Add the value for 'b'")]
     [InlineData("a,b\n1,2,3\n", "3 value(s) in line 2")]
+    [InlineData("a,b,\n,,note\n", "no row below its header")]
+    [InlineData("\"a\"\t\"b\"\n\"1\"\tx\ty\n\"2\"\tx\ty\n", "a tab at the start of line 1, or write it with row.names")]
+    [InlineData("a,b\n1,2\n1,2,3\n", "in line 1. Name every column")]
     [InlineData("a\n1,5\n", "2 value(s) in line 2")]
     [InlineData("```csv\na,b\n1,2\n```\n", "Remove line 1 if it is a title or a code fence")]
     [InlineData("a,b\n-----\n1,2\n", "in line 2, but 2 column(s) in line 1. Remove this line of dashes")]
