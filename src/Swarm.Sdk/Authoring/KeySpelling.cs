@@ -4,19 +4,15 @@ namespace Swarm.Sdk.Authoring;
 internal static class KeySpelling
 {
     /// <summary>
-    /// Whether each part of the key differs from the name's only by a typing error, case or separators. Short parts
-    /// get less tolerance, because <c>k</c> is no misspelling of <c>n</c>.
+    /// Whether each part of the key differs from the name's only by one typing error, case or separators. Another
+    /// number is no typing error: <c>read2</c> is a setting of its own beside <c>read1</c>.
     /// </summary>
-    internal static bool IsMisspelling(string key, string name)
-    {
-        (string[] typed, string[] meant) = (Plain(key).Split('.'), Plain(name).Split('.'));
-        return string.Concat(typed) == string.Concat(meant)
-            || (typed.Length == meant.Length && typed.Zip(meant).All(part => IsTypo(part.First, part.Second)));
-    }
+    internal static bool IsMisspelling(string key, string name) =>
+        IsClose(key, name) && key.Where(char.IsAsciiDigit).SequenceEqual(name.Where(char.IsAsciiDigit));
 
-    /// <summary>Whether the key is misspelt, or is the name in another section.</summary>
+    /// <summary>Whether the key is close to the name, in any section.</summary>
     internal static bool Resembles(string key, string name) =>
-        IsMisspelling(key, name) || IsMisspelling(key.Split('.')[^1], name.Split('.')[^1]);
+        IsClose(key, name) || IsClose(key.Split('.')[^1], name.Split('.')[^1]);
 
     /// <summary>Whether the key is in a section that has the name.</summary>
     internal static bool IsInSection(string key, string name) =>
@@ -24,13 +20,15 @@ internal static class KeySpelling
 
     private static string Plain(string name) => string.Concat(name.Split('-', '_', ' ')).ToUpperInvariant();
 
-    // Two swapped letters are one error, although their edit distance is 2.
-    private static bool IsTypo(string typed, string meant) => Math.Abs(typed.Length - meant.Length) <= 2
-        && EditDistance.Of(typed, meant) switch
-        {
-            0 => true,
-            1 => meant.Length >= 3,
-            2 => meant.Length >= 7 || (meant.Length >= 3 && typed.Order().SequenceEqual(meant.Order())),
-            _ => false,
-        };
+    private static bool IsClose(string key, string name)
+    {
+        (string[] typed, string[] meant) = (Plain(key).Split('.'), Plain(name).Split('.'));
+        return string.Concat(typed) == string.Concat(meant)
+            || (typed.Length == meant.Length && typed.Zip(meant).All(part => IsTypo(part.First, part.Second)));
+    }
+
+    // Two swapped letters are one error, although their edit distance is 2. 'k' is no misspelling of 'n'.
+    private static bool IsTypo(string typed, string meant) => typed == meant
+        || (meant.Length >= 3 && Math.Abs(typed.Length - meant.Length) <= 1
+            && EditDistance.Of(typed, meant) <= (typed.Order().SequenceEqual(meant.Order()) ? 2 : 1));
 }

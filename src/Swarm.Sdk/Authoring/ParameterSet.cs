@@ -50,8 +50,12 @@ internal sealed class ParameterSet
                 [.. UnusedKeys.OrderByDescending(key => known.Any(name => KeySpelling.Resembles(key, name)))];
             string named = string.Join(", ", keys.Take(MaxNamedKeys).Select(key => $"'{Printable.Of(key, 60)}'"))
                 + (keys.Length > MaxNamedKeys ? $" and {keys.Length - MaxNamedKeys} more" : "");
+
+            // Any of the keys may have been meant for any of these, so all are named.
+            string defaults = _absent.Count == 0 ? ""
+                : $"; these parameters keep their defaults: {string.Join(", ", _absent.Select(name => $"'{name}'"))}";
             return keys.Length == 0 ? []
-                : [$"--params has keys that are no parameters, and are ignored: {named}; --help lists the parameters"];
+                : [$"--params has keys that are no parameters, and are ignored: {named}{defaults}"];
         }
     }
 

@@ -84,12 +84,30 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("```yaml\ngenome.build: a\n```", "p.yaml:1: the line is a code fence")]
     [InlineData("{\n  // old\n  \"genome.build\": \"a\"\n}", "p.yaml:2: the line has a '//' comment")]
     [InlineData("Genome_Build: a", "did you mean 'genome.build'?")]
+    [InlineData("genome:\n  buld: v7", "did you mean 'genome.build'?")]
     public async Task A_wrong_key_in_a_section_is_refused(string text, string expected)
     {
         Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", text));
         campaign.Parameter("genome.build", "", "none");
 
         Assert.Contains(expected, await RefusalOf(campaign));
+    }
+
+    [Theory]
+    [InlineData("max_qual")]
+    [InlineData("adapter2")]
+    [InlineData("min_quality")]
+    [InlineData("genome")]
+    public async Task The_warning_about_a_key_names_the_parameters_that_keep_their_defaults(string key)
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", $"{key}: 60\nthreads: 2"));
+        campaign.Noop("n");
+        string[] names = ["min_qual", "threads", "genome.build", "adapter1"];
+
+        Assert.Equal([1, 2, 1, 1], names.Select(name => campaign.Parameter(name, "", 1)).ToArray());
+        Assert.EndsWith(
+            $"ignored: '{key}'; these parameters keep their defaults: 'min_qual', 'genome.build', 'adapter1'",
+            Assert.Single((await campaign.FreezeAsync(default)).Warnings));
     }
 
     [Fact]
