@@ -222,18 +222,40 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         string template = swarm.Home.File("circle.cs", """
             using Swarm.Sdk;
             Campaign campaign = new("circle");
-            campaign.Transfer("pass", from: Trigger.Files, to: args[0]);
+            if (args is not [_, "grow", ..])
+            {
+                campaign.Transfer("pass", from: Trigger.Files, to: args[0]);
+            }
+            else
+            {
+                var grow = campaign.Step("grow").Bash($"(cat {Trigger.File}; echo) > {StepFile.Out("a")}");
+                campaign.Transfer("pass", from: grow.Output["a"], to: args[0]);
+            }
+
             await campaign.DispatchAsync();
             """);
         Task<CommandResult> AddAsync(string name, string next) => swarm.RunAsync(
             "trigger", "add", name, template, "--watch", $"scope://{name}", "--settle", "100ms",
             "--", $"scope://{next}");
 
-        Assert.DoesNotContain("circle that", (await AddAsync("one", "two")).AssertSuccess().Error);
+        Assert.DoesNotContain("in a circle", (await AddAsync("one", "two")).AssertSuccess().Error);
         Assert.Contains("'two' may be in a circle", (await AddAsync("two", "one")).AssertSuccess().Error);
         Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("trigger", "list")).Error);
 
-        WriteSet(Path.Combine(swarm.Founder.StateFolder, "data"), "one", "a");
+        // A file that is only transferred returns once, and stops there.
+        string data = Path.Combine(swarm.Founder.StateFolder, "data");
+        WriteSet(data, "one", "a");
+        JsonElement two = default;
+        await Until.HoldsAsync(
+            async () => (two = (await swarm.JsonAsync("trigger", "list"))[1]).GetProperty("started").GetInt64() > 0,
+            s_limit,
+            "the second trigger has fired");
+        string back = two.GetProperty("lastCampaign").GetString()!;
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(back, "scope")).State);
+        Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("status")).AssertSuccess().Output);
+
+        (await swarm.RunAsync("trigger", "update", "two", template, "--", "scope://one", "grow")).AssertSuccess();
+        File.WriteAllText($"{data}/one/a", "grows");
         await Until.HoldsAsync(
             async () => await swarm.RunAsync("status", "--output", "json") is { ExitCode: not 0 } status
                 && status.Output.Contains("is in a circle", StringComparison.Ordinal),

@@ -96,7 +96,7 @@ internal static class StateChecks
 
     /// <summary>A circle of triggers, which is only a note while it is not known to turn.</summary>
     internal static V1.HealthFinding Of(TriggerCircles.Circle circle) =>
-        Problem(Trigger, circle.Trigger.Terms.Name, circle.What, circle.Remedy).AsNote(!circle.IsCertain);
+        Problem(Trigger, circle.Trigger.Terms.Name, circle.What, circle.Remedy).AsNote(!circle.IsTurning);
 
     /// <summary>One finding for each owner and cause of stalled work.</summary>
     internal static IEnumerable<V1.HealthFinding> OfStalls(IEnumerable<(string Owner, Stall Stall)> stalls) =>
