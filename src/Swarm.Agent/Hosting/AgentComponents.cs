@@ -262,6 +262,7 @@ internal static class AgentComponents
         .AddSingleton<ResumePlanner>()
         .AddSingleton<CampaignRequestHandler>()
         .AddSingleton<ActivityRequestHandler>()
+        .AddSingleton<LeftoverIndex>()
         .AddSingleton<LeftoverRequestHandler>()
         .AddSingleton<ActivityListing>()
         .AddSingleton<ApprovalRequestHandler>()

@@ -27,6 +27,7 @@ internal sealed class DataRequestHandler(
     OutputPageReader outputPages,
     CopyFinder copies,
     ContentAccess access,
+    LeftoverIndex leftovers,
     UploadReplicator replicator)
 {
     private const int MaxNamed = 10;
@@ -410,9 +411,16 @@ internal sealed class DataRequestHandler(
         string path = segments.Length > 2 ? segments[2].TrimEnd('/') : "";
         IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
-        return files.Count > 0
-            ? (activity, hasCopies, files)
-            : throw new SwarmException(ErrorCode.InputMissing, DescribeMissingFile(name, activity.State, all));
+        if (files.Count > 0)
+        {
+            return (activity, hasCopies, files);
+        }
+
+        string hint = await leftovers.FindAsync(segments[0], segments[1], caller, cancellationToken) is []
+            ? ""
+            : "; it left files that are not outputs, which 'swarm data get "
+                + $"{Printable.Of($"{segments[0]}/{segments[1]}", 300)} leftovers --leftovers' fetches";
+        throw new SwarmException(ErrorCode.InputMissing, DescribeMissingFile(name, activity.State, all) + hint);
     }
 
     /// <summary>Explains why an activity does not have a requested file.</summary>

@@ -8,7 +8,6 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;
 
@@ -16,31 +15,23 @@ namespace Swarm.Agent.Control.History;
 
 /// <summary>Streams a campaign's <see cref="Leftovers"/> to its owner, from the agents that have kept them.</summary>
 internal sealed class LeftoverRequestHandler(
-    LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, StagingServices staging, GrpcPeerTransport peers)
+    LocalAgentInfo facts, ICoreReader reader, LeftoverIndex index, StagingServices staging, GrpcPeerTransport peers)
 {
     private const int ChunkBytes = 256 * 1024;
 
     internal async IAsyncEnumerable<V1.LeftoverChunk> ReadAsync(
         V1.LeftoversRequest request, CampaignOwner caller, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (CampaignGraph graph, int? only, MemberView view) = await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
-                CampaignAccess.Require(caller, campaign, "read its leftovers");
-                int? index = request.Activity.Length > 0 ? CampaignSelector.Activity(campaign, request.Activity) : null;
-                return (campaign.Graph, index, core.Queries.View);
-            },
-            cancellationToken);
+        IReadOnlyList<(string, CampaignChange)> kept =
+            await index.FindAsync(request.Campaign, request.Activity, caller, cancellationToken);
+        MemberView view = await reader.QueryAsync((core, _) => core.Queries.View, cancellationToken);
 
         // An agent that does not answer is asked once, and not for each of its activities.
         Dictionary<AgentId, string> failures = [];
-        foreach (CampaignChange change in watch.WarningsOf(graph.Id)
-            .Where(one => one.Activity == (only ?? one.Activity) && one.Activity < graph.Activities.Count)
-            .Where(one => one.Agent is not null && Leftovers.AreKept(one.Message)))
+        foreach ((string name, CampaignChange change) in kept)
         {
-            (AgentId holder, string name) = (change.Agent!.Value, graph.Activities[change.Activity].Name);
-            PeerLogQuery query = new(new ActivityId(graph.Id, change.Activity), change.Attempt, false, 0);
+            AgentId holder = change.Agent!.Value;
+            PeerLogQuery query = new(new ActivityId(change.Campaign, change.Activity), change.Attempt, false, 0);
             await using IAsyncEnumerator<V1.LeftoverChunk> chunks =
                 Open(holder, view, query, cancellationToken).GetAsyncEnumerator(cancellationToken);
             while (!failures.ContainsKey(holder) && await TryNextAsync(chunks, holder, failures))

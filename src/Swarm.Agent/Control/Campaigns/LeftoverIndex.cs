@@ -1,0 +1,51 @@
+using Swarm.Agent.Runtime;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>
+/// Finds the attempts whose <see cref="Leftovers"/> were kept. Those of a reused activity belong to the attempt that
+/// made its result, in an earlier campaign.
+/// </summary>
+internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
+{
+    /// <summary>The changes that ended those attempts, each with the activity's name in this campaign.</summary>
+    /// <param name="campaign">A selector of the campaign.</param>
+    /// <param name="activity">A selector of one of its activities; empty for all.</param>
+    /// <param name="caller">Who asks.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <exception cref="SwarmException">A selector matches nothing, or the caller has no access.</exception>
+    internal async Task<IReadOnlyList<(string Activity, CampaignChange End)>> FindAsync(
+        string campaign, string activity, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (CampaignGraph graph, (int Index, ActivityId Run)[] runs) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, campaign);
+                CampaignAccess.Require(caller, found, "read its leftovers");
+                IEnumerable<int> indexes = activity.Length > 0
+                    ? [CampaignSelector.Activity(found, activity)] : Enumerable.Range(0, found.Graph.Activities.Count);
+                return (found.Graph, indexes.Select(i => (i, found.OriginOf(i) ?? new(found.Graph.Id, i))).ToArray());
+            },
+            cancellationToken);
+
+        List<(string, CampaignChange)> kept = [];
+        foreach (IGrouping<CampaignId, (int Index, ActivityId Run)> same in runs.GroupBy(one => one.Run.Campaign))
+        {
+            // The query opens an archived campaign. A deleted one has no leftovers.
+            IReadOnlyList<CampaignChange> warned = await reader.QueryAsync(
+                (core, _) => core.Queries.Find(same.Key) is { } origin && CampaignAccess.Has(caller, origin)
+                    ? watch.WarningsOf(same.Key) : [],
+                cancellationToken);
+            kept.AddRange(
+                from end in warned
+                where end.Agent is not null && Leftovers.AreKept(end.Message)
+                join one in same on end.Activity equals one.Run.Index
+                select (graph.Activities[one.Index].Name, end));
+        }
+
+        return kept;
+    }
+}
