@@ -73,6 +73,13 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
         IEnumerable<string> warnings =
             report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);
+        if (report.UnlistedWarnings > 0)
+        {
+            warnings = warnings.Append(
+                $"{Quantities.Count(report.UnlistedWarnings, "more warning is", "more warnings are")} not shown; list "
+                + $"all: swarm activity list {id} --warnings{context.AgentFlag}");
+        }
+
         overview.Lines("", "warnings", [.. warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places =
             await OutputWhereabouts.ReadAsync(client, report, !AsksHolders, cancellationToken);

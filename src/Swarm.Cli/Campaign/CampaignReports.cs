@@ -65,7 +65,8 @@ internal static class CampaignReports
                 new("count", "", wait => Cell.Of(wait.Count)),
                 new("reason", "", wait => Cell.Of(wait.Reason)),
                 new("remedy", "", wait => Cell.Of(wait.Remedy))))
-            .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)]);
+            .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)])
+            .Field("unlistedWarnings", "more warnings", Cell.Of(report.UnlistedWarnings));
 
     private static Cell StateOf(CampaignSummary campaign) => campaign.IsPinned
         ? Cell.Of(campaign.State) with { Text = $"{campaign.State} (pinned)" } : Cell.Of(campaign.State);

@@ -12,6 +12,9 @@ public sealed record CampaignReport(
     /// <summary>Up to ten warnings of completed activities, each with the activity's name.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>How many different warnings were left out of <see cref="Warnings"/>.</summary>
+    internal int UnlistedWarnings { get; init; }
+
     /// <summary>Why activities make no progress, by cause.</summary>
     internal IReadOnlyList<CampaignWait> Waits { get; init; } = [];
 }

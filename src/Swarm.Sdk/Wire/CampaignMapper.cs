@@ -22,6 +22,7 @@ internal static class CampaignMapper
         Of(wire.Summary ?? new()), [.. wire.Activities.Select(Of)], wire.RootCause, [.. wire.Published.Select(Of)])
     {
         Warnings = [.. wire.Warnings],
+        UnlistedWarnings = wire.UnlistedWarnings,
         Waits = [.. wire.Waits.Select(one => new Views.CampaignWait(one.Activity, one.Count, one.Reason, one.Remedy))],
     };
 

@@ -215,7 +215,9 @@ internal sealed class CampaignRequestHandler(
             activity.Note = queries.Stalls.HolderNoteOf(new ActivityId(graph.Id, activity.Index), now) ?? activity.Note;
         }
 
-        reply.Warnings.AddRange(request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : []);
+        (IEnumerable<string> warnings, reply.UnlistedWarnings) =
+            request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : ([], 0);
+        reply.Warnings.AddRange(warnings);
         reply.Waits.AddRange(request.SkipPublished > 0 ? []
             : queries.Stalls.Of(graph.Id, now, core.IsDraining ? [core.Self.Agent] : []).Select(SummaryMapper.Of));
         reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;

@@ -76,19 +76,25 @@ internal static class SummaryMapper
     /// One line for each different warning, the most frequent first. The leftovers of a step have one line, whatever
     /// their names, and come last with the command that fetches them.
     /// </summary>
-    internal static IEnumerable<string> WarningsOf(CampaignGraph graph, CampaignWatch watch)
+    /// <returns>The lines, and for how many different warnings there is no room.</returns>
+    internal static (IEnumerable<string> Lines, int Unlisted) WarningsOf(CampaignGraph graph, CampaignWatch watch)
     {
         IReadOnlyList<CampaignChange> warned = watch.WarningsOf(graph.Id);
         ILookup<bool, (ActivitySpec Activity, string Line)> lines = warned.OrderBy(change => change.Activity)
             .SelectMany(change => change.Message.Split('\n').Select(line => (graph.Activities[change.Activity], line)))
             .ToLookup(one => Leftovers.IsWarning(one.line));
-        return
+        IEnumerable<(ActivitySpec Activity, string Line)>[][] kinds =
         [
-            .. Describe(lines[false].GroupBy(one => one.Line)),
-            .. Describe(lines[true].GroupBy(one => one.Activity.Step ?? one.Line)),
+            [.. lines[false].GroupBy(one => one.Line)],
+            [.. lines[true].GroupBy(one => one.Activity.Step ?? one.Line)],
+        ];
+        string[] listed =
+        [
+            .. kinds.SelectMany(Describe),
             .. warned.Where(change => Leftovers.AreKept(change.Message)).Take(1)
                 .Select(_ => Leftovers.FetchLine(graph.Id.Text)),
         ];
+        return (listed, kinds.Sum(groups => Math.Max(0, groups.Length - MaxWarnings)));
 
         static IEnumerable<string> Describe(IEnumerable<IEnumerable<(ActivitySpec Activity, string Line)>> groups) =>
             groups.OrderByDescending(same => same.Count()).Take(MaxWarnings).Select(
