@@ -87,9 +87,14 @@ internal sealed class CallExpander
     {
         Activity join = new(Scope, new ActivityDraft(_whole.Name, Expansion.Plugin) { Arguments = [Expansion.Gather] });
         int width = Math.Max(5, $"{items.Count}".Length);
+
+        // The number of an activity's first item names the folders of its calls' leftovers.
+        bool isShared = Batches.SizeOf(_whole.Draft) > 1;
         foreach ((int index, (string name, int start, int count)) in Batches.Of(_whole.Draft).Index())
         {
-            Activity part = Write(Copy(Scope, name), CallMode.Map, [items.Range(Scope, start, count)], items.Type);
+            Argument range = items.Range(Scope, start, count);
+            Argument[] arguments = isShared ? [range, Reading(Scope, _ => Source.OfJson(start + 1, []))] : [range];
+            Activity part = Write(Copy(Scope, name), CallMode.Map, arguments, items.Type);
             join.Reads(part.Output.As($"{index + 1}".PadLeft(width, '0')));
             yield return part;
         }

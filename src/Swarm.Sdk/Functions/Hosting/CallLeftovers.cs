@@ -24,7 +24,7 @@ internal sealed class CallLeftovers(string path)
 
     /// <summary>Moves a file or folder away, or else notes that it is about to be deleted.</summary>
     /// <param name="entry">What a call has added.</param>
-    /// <param name="call">The number of that call in its activity.</param>
+    /// <param name="call">The number of that call; in a map, that of its item.</param>
     /// <returns>Whether it was moved.</returns>
     internal bool TryKeep(FileSystemInfo entry, int call)
     {

@@ -22,6 +22,7 @@ internal sealed partial class CallRun
     private object? _item;
     private CallFolder? _folder;
     private int _calls;
+    private int _firstItem = 1;
 
     private CallRun(CodeContext code)
     {
@@ -29,6 +30,9 @@ internal sealed partial class CallRun
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
         (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
     }
+
+    /// <summary>The number of the item that a map has last called its function for.</summary>
+    private int LastItem => _firstItem + _calls - 1;
 
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
     internal static int Run(CodeContext code)
@@ -122,6 +126,7 @@ internal sealed partial class CallRun
         }
         else
         {
+            _firstItem = arguments is [_, var first] ? (int)Source.Read(first, typeof(int), _reader)! : 1;
             CallForItems(mode, invoke, function, OneByOne(Source.ItemsOf(arguments[0], item!, _reader), function));
         }
 
@@ -182,6 +187,13 @@ internal sealed partial class CallRun
         if (mode == CallMode.Map)
         {
             _writer.WriteList(items.Select(MapOne), result);
+
+            // A call that has its own activity may have written outputs, and its leftovers need no folder.
+            if (LastItem > 1)
+            {
+                folder.Clear(LastItem);
+            }
+
             return;
         }
 
@@ -200,7 +212,7 @@ internal sealed partial class CallRun
 
         object? MapOne(object? item)
         {
-            folder.Clear(_calls);
+            folder.Clear(LastItem);
             object? mapped = Call(invoke, function.Current, [_item = item]);
             _item = null;
             return mapped;
