@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Swarm.Model;
 
 /// <summary>What the SDK, the agent and the function host agree on (docs/design/functions.md).</summary>
@@ -40,4 +42,20 @@ internal static class FunctionCalls
     /// <summary>Whether an activity calls a function of its campaign file, with whichever plugin.</summary>
     internal static bool IsCall(ActivitySpec activity) =>
         activity.Arguments is [Program, ..] && activity.Environment.ContainsKey(CallVariable);
+
+    /// <summary>What an activity does with its function; null if it has none, or does not say.</summary>
+    internal static CallMode? ModeOf(ActivitySpec activity)
+    {
+        try
+        {
+            using JsonDocument? call = IsCall(activity) ? JsonDocument.Parse(activity.Environment[CallVariable]) : null;
+            return call?.RootElement is { ValueKind: JsonValueKind.Object } fields
+                && fields.TryGetProperty("mode", out JsonElement name) && Enum.TryParse($"{name}", out CallMode mode)
+                ? mode : null;
+        }
+        catch (Exception bad) when (bad is JsonException or ArgumentException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 }

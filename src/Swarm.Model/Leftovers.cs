@@ -43,11 +43,10 @@ internal static class Leftovers
     {
         string remedy = activity switch
         {
-            _ when FunctionCalls.IsCall(activity) => "return its FileInfo, or write it to a Result(NAME)",
+            _ when FunctionCalls.IsCall(activity) => ResultAdvice.ForFunction(activity),
             _ when EngineProjects.IsProject(activity) => "write it inside the project's folder",
             _ when EngineProjects.IsEngine(activity.Plugin) => $"add .Writes(NAME), or {EngineProjects.Advice}",
-            { Step: null } => "add .Writes(NAME)",
-            _ => "write it to a Result(NAME), or add .Writes(NAME)",
+            _ => ResultAdvice.ForCommand(activity),
         };
         string lack = names.Count > 0 && dropped.Count > 0 ? $". There was no room for {Quote(dropped)}" : "";
         return $"{Start}{Quote(names.Count > 0 ? names : dropped)}. To keep a file, {remedy}{lack}"

@@ -39,14 +39,21 @@ internal static class ResultValidator
     internal static void CheckClashes(
         IEnumerable<ActivitySpec> activities, ForkingMap<string, string> owners, ProblemList problems)
     {
+        ILookup<string, ActivitySpec>? byName = null;
         foreach (ActivitySpec activity in activities.Where(one => one.Results.Count > 0))
         {
             foreach (string path in PlacesOf(activity).Where(path => !owners.TryAdd(path, activity.Name)))
             {
+                // A clash between two generators may be found only by the ledger, whose text must replay unchanged.
+                bool isOneStep = activity.Step is not null
+                    && (byName ??= activities.ToLookup(one => one.Name))[owners[path]!].Any(
+                        other => other.Name != activity.Name && other.Step == activity.Step
+                            && other.GeneratedBy == activity.GeneratedBy);
                 problems.Add(
                     activity.Name,
                     $"it saves a result as '{Printable.Of(path)}', and so does '{Printable.Of(owners[path]!, 60)}'",
-                    "give each a place of its own, such as a folder for each sample");
+                    isOneStep ? ResultAdvice.ForClash(activity)
+                        : "give each a place of its own, such as a folder for each sample");
             }
         }
     }

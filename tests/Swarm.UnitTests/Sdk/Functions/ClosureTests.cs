@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Functions.Code;
 using Swarm.Sdk.Functions.Graph;

@@ -1,4 +1,4 @@
-namespace Swarm.Sdk.Functions.Graph;
+namespace Swarm.Model;
 
 /// <summary>What an activity does with its function. The names are stored in campaigns.</summary>
 internal enum CallMode
