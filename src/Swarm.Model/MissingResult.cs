@@ -17,6 +17,12 @@ internal sealed record MissingResult(
     /// <summary>Whether a retry of the whole campaign covers it. Otherwise the retry has to name it.</summary>
     internal bool IsFinal { get; init; }
 
+    /// <summary>Whether agents no longer accept the signature of its owner, as after a revocation.</summary>
+    internal bool IsOwnerRefused { get; init; }
+
+    /// <summary>Whether no running agent fits its activity, so that even a resume needs a changed campaign.</summary>
+    internal bool IsUnplaceable { get; init; }
+
     internal bool IsLost => Awaited.Count == 0;
 
     /// <summary>The value for JSON.</summary>
@@ -27,7 +33,7 @@ internal sealed record MissingResult(
         Printable.Of(IsLost ? $"lost at {Agent}" : $"away with {string.Join(" or ", Awaited)}");
 
     /// <summary>What is equal for results that have the same explanation.</summary>
-    internal (string, bool, bool) Cause => (Whereabouts, CanRetry, IsFinal);
+    internal (string, bool, bool, bool, bool) Cause => (Whereabouts, CanRetry, IsFinal, IsOwnerRefused, IsUnplaceable);
 
     /// <summary>The arguments of the <c>swarm</c> command that makes it again, if it <see cref="CanRetry"/>.</summary>
     internal string RetryArguments => Printable.Of($"campaign retry {Campaign}{(IsFinal ? "" : $" @{Index}")}");
@@ -45,10 +51,12 @@ internal sealed record MissingResult(
     /// <summary>How to get such results back.</summary>
     internal string GetRemedy(string agentFlag = "")
     {
-        string remake = CanRetry
-            ? $"make them again with 'swarm {RetryArguments}{agentFlag}'"
-            : $"make them again with 'swarm campaign run FILE --resume {Printable.Of(Campaign)}{agentFlag}', on an "
-                + "agent that runs";
+        string resume = $"make them again with 'swarm campaign run FILE --resume {Printable.Of(Campaign)}{agentFlag}'";
+        string remake = CanRetry ? $"make them again with 'swarm {RetryArguments}{agentFlag}'"
+            : IsOwnerRefused ? $"make them in a new campaign with 'swarm campaign run FILE{agentFlag}', since agents "
+                + "no longer accept the signature of this one's owner"
+            : IsUnplaceable ? $"change their activity's placement or needs to fit a running agent, then {resume}"
+            : resume;
         return IsLost ? remake : $"bring {Printable.Of(string.Join(" or ", Awaited))} back, or {remake}";
     }
 }

@@ -12,6 +12,7 @@ public sealed class OutputWhereabouts
 
     private readonly HashSet<string> _gone = [];
     private readonly Dictionary<string, ILookup<Digest, string>> _holders = [];
+    private readonly Dictionary<string, ILookup<Digest, string>> _confirmed = [];
     private readonly Dictionary<string, MissingResult> _missing = [];
 
     /// <summary>The results that are away or lost.</summary>
@@ -54,6 +55,9 @@ public sealed class OutputWhereabouts
             (null, _) when IsFromSite(file) => $", made on {agent}",
             (null, _) when _gone.Contains(file.Agent) => $", made on {agent}, which has gone",
             _ when _gone.Contains(file.Agent) => $", a copy on {holders}",
+            (null, _) when _confirmed.GetValueOrDefault(file.Activity)?[file.File.Digest].ToArray() is [_, ..] others
+                && !others.Contains(file.Agent) =>
+                $", no longer on {agent}, a copy on {Printable.Of(string.Join(", ", others))}",
             _ => $" on {holders ?? agent}",
         };
     }
@@ -80,9 +84,19 @@ public sealed class OutputWhereabouts
         await AddMissingAsync(doubted.Except(_missing.Keys));
         foreach (string activity in doubted)
         {
-            DataPlaces places = await client.LocateAsync($"{id}/{activity}", cancellationToken);
-            _holders[activity] = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
+            _holders[activity] = await LocateAsync(activity);
         }
+
+        // A result with a copy is not missing, although its running maker may have lost it.
+        foreach (string activity in report.Published.Select(file => file.Activity).Except(doubted)
+            .Take(onlyOfAbsent ? 0 : MaxLocated - doubted.Length))
+        {
+            _confirmed[activity] = await LocateAsync(activity);
+        }
+
+        async Task<ILookup<Digest, string>> LocateAsync(string activity) =>
+            (await client.LocateAsync($"{id}/{activity}", cancellationToken)).Locations
+                .ToLookup(copy => copy.Digest, copy => copy.Agent);
 
         async Task AddMissingAsync(IEnumerable<string>? activities)
         {

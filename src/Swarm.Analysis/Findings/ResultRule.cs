@@ -31,12 +31,18 @@ internal static class ResultRule
         [
             first.IsLost ? "No agent that could still return has them, so they have to be made again."
                 : "They can be fetched when their holder is back. If it is gone for good, make them again.",
+            .. first.IsUnplaceable
+                ? ["No running agent fits their activity, so change its placement or needs first."]
+                : Array.Empty<string>(),
         ],
         Activities = activities,
         NextSteps =
         [
             scope.Step("List them", $"data ls {scope.Trace.Id}"),
-            first.CanRetry ? scope.RetryStep("Make them again") : scope.ResumeStep(),
+            first.CanRetry ? scope.RetryStep("Make them again")
+            : first.IsOwnerRefused
+                ? scope.Step("Its owner's signature is no longer accepted, so run a new campaign", "campaign run FILE")
+            : scope.ResumeStep(),
         ],
     };
 

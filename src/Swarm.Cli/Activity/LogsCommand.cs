@@ -94,6 +94,13 @@ internal static class LogsCommand
             context.Terminal.WriteMessage($"'{Printable.Of(activity.Name, 60)}' has not run: it is "
                 + $"{activity.State.ToString().ToLowerInvariant()}.");
         }
+        else if (query.Attempt == 0 && await client.Copies.FindMissingAsync(
+            query.Campaign, [query.Activity], onlyOfAbsent: false, cancellationToken) is [{ IsLost: true } lost])
+        {
+            // A silent program leaves no log either, so only the outputs show the loss.
+            context.Terminal.WriteMessage($"The outputs of '{Printable.Of(activity.Name, 60)}' are {lost.Whereabouts}, "
+                + "and no log is there: if it printed anything, that is lost too.");
+        }
     }
 
     /// <summary>A chunk may end within a character; the decoder keeps the rest for the next chunk.</summary>

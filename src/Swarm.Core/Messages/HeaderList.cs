@@ -42,6 +42,11 @@ public sealed class HeaderList : IEnumerable<CampaignHeader>
         header => header.Accepted > sequence,
         index => index.AllBlocks.Where(block => (ulong)index.Blocks[block].LastAccepted > sequence));
 
+    public HeaderList AcceptedBefore(ulong sequence) => new(
+        this,
+        header => header.Accepted < sequence,
+        index => index.AllBlocks.Where(block => (ulong)index.Blocks[block].FirstAccepted < sequence));
+
     /// <summary>Those that are not archived, or have outputs at an agent.</summary>
     public HeaderList MayHaveOutputsAt(AgentId agent) => new(
         this,

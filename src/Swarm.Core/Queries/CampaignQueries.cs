@@ -30,6 +30,12 @@ public sealed class CampaignQueries
 
     public CampaignOwner Owner => _campaign.Owner;
 
+    /// <summary>Its owner's certificates and signature, which <see cref="Owner"/> leaves out.</summary>
+    public OwnerProof? Proof => _campaign.Submission.Owner.Proof;
+
+    /// <summary>When its owner's signature was accepted: with the campaign, or with its trigger.</summary>
+    public long SignedMicros => _campaign.Submission.Firing?.AddedMicros ?? AcceptedMicros;
+
     /// <summary>
     /// The number of activities that retrying the named ones would rerun. An empty list selects all that did not
     /// succeed.

@@ -31,6 +31,8 @@ internal sealed class CopiesClient(FailoverConnection connection)
                     {
                         CanRetry = one.CanRetry,
                         IsFinal = one.IsFinal,
+                        IsOwnerRefused = one.IsOwnerRefused,
+                        IsUnplaceable = one.IsUnplaceable,
                     }));
             }
         }

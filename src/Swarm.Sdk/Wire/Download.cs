@@ -42,6 +42,16 @@ internal sealed class Download(SwarmClient client, string reference)
         {
             // Even the list of the files may be missing, if it is too long for the log.
             string[] known = MissingResult.Explain(await FindMissingAsync(cancellationToken).ConfigureAwait(false));
+            if (places is null && lost.Code == ErrorCode.InputMissing
+                && reference.Contains("://", StringComparison.Ordinal))
+            {
+                throw new SwarmException(
+                    lost.Code,
+                    $"{lost.Message.TrimEnd('.')}. Check the path, and that its agent runs. If a campaign's output was "
+                    + "lost from there, 'swarm campaign run FILE --resume CAMPAIGN' puts it back.",
+                    lost);
+            }
+
             if (places is null && known.Length == 0)
             {
                 throw;

@@ -1,9 +1,16 @@
+using Grpc.Core;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Health;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Analysis.Client;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Views;
 using Xunit;
 using CampaignOwner = Swarm.Core.Authorisation.CampaignOwner;
 using V1 = Swarm.Protocol.V1;
@@ -25,7 +32,7 @@ public sealed class MissingResultTests
         string id = await RunAsync(alpha, Make("old"));
         await alpha.Client.DrainAsync(new V1.DrainRequest { Resume = true });
 
-        // It is no longer among the newest campaigns, which are always examined.
+        // It is no longer among the newest campaigns, which are examined first.
         for (int i = 0; i < 11; i++)
         {
             await RunAsync(alpha, Make($"new {i}", "alpha"));
@@ -99,7 +106,12 @@ public sealed class MissingResultTests
         Assert.Equal(["keeper"], Assert.Single(await MissingAsync(client, copied)).Awaited);
         MissingResult lost = Assert.Single(await MissingAsync(client, single));
         Assert.Equal((true, false), (lost.IsLost, lost.CanRetry));
-        Assert.Contains($"--resume {single}", lost.GetRemedy());
+        Assert.Equal(
+            "change their activity's placement or needs to fit a running agent, then make them again with "
+                + $"'swarm campaign run FILE --resume {single}'",
+            lost.GetRemedy());
+        V1.RetryCampaignReply retried = await alpha.Client.RetryCampaignAsync(new() { Campaign = single });
+        Assert.Contains("agent 'beta' was evicted: change the activity's placement", retried.Warning);
 
         await swarm.AddAsync("keeper");
         Assert.Equal("result-lost", Assert.Single(await FindingsAsync(alpha)).Check);
@@ -107,6 +119,73 @@ public sealed class MissingResultTests
         // Another campaign makes the same bytes, as a resume does.
         await RunAsync(alpha, Make("single", "alpha"));
         Assert.Empty(await FindingsAsync(alpha));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_emptied_disk_shows_in_old_and_archived_campaigns()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        using SwarmClient client = SwarmClient.Connect(alpha.Options.Socket);
+        string[] old = [await RunAsync(alpha, Make("one", "beta")), await RunAsync(alpha, Make("two", "beta"))];
+        ActivitySpec publish = Orders.Sh("make", "echo copied > ../../out/named", "beta://results/named");
+        string copied = await RunAsync(alpha, publish with { Placement = new("beta"), Copies = 2 });
+        await Task.WhenAll(Enumerable.Range(0, 11).Select(i => RunAsync(alpha, Make($"new {i}", "alpha"))));
+        await swarm.SnapshotAsync();
+        Assert.Empty(await FindingsAsync(alpha));
+        Assert.Equal(" on beta", await WhereAsync());
+
+        string root = swarm["beta"].Options.Fabric.Root;
+        await swarm.CrashAsync("beta");
+        await swarm.WaitForViewAsync();
+        Directory.Delete(root, recursive: true);
+        LiveAgent beta = await swarm.AddAsync("beta");
+
+        foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
+        {
+            V1.HealthFinding lost = Assert.Single(await FindingsAsync(agent));
+            Assert.Equal("result-lost", lost.Check);
+            Assert.All(old, id => Assert.Contains(id, lost.What));
+            Assert.EndsWith("do the same for each of the other campaigns", lost.Remedy);
+        }
+
+        Assert.Equal(", no longer on beta, a copy on alpha", await WhereAsync());
+        SwarmException gone = await Assert.ThrowsAsync<SwarmException>(
+            () => client.Find("beta://results/named").SaveAsAsync(Path.Combine(root, "fetched")));
+        Assert.Contains("--resume CAMPAIGN' puts it back", gone.Message);
+
+        async Task<string> WhereAsync()
+        {
+            CampaignReport report = await client.ShowCampaignAsync(copied);
+            return (await OutputWhereabouts.ReadAsync(client, report, default)).Describe(report.Published[0]);
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_retry_is_neither_advised_nor_accepted_once_the_signer_is_revoked()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        await alpha.Client.DrainAsync(new V1.DrainRequest());
+
+        // In a swarm with one user, the agent that takes a campaign signs it.
+        string id = await RunAsync(swarm["beta"], Make("left"));
+        await alpha.WaitForEndAsync(CampaignId.Parse(id));
+        await alpha.Client.DrainAsync(new V1.DrainRequest { Resume = true });
+        await swarm.CrashAsync("beta");
+        await swarm.WaitForViewAsync();
+        Assert.Contains("campaign retry", Assert.Single(await FindingsAsync(alpha)).Remedy);
+        string ca = AuthorityFolder.OfAgent(alpha.Options.State);
+        Authority.Revoke(ca, PrincipalKind.Agent, "beta", "left the lab", TimeProvider.System);
+        alpha.Get<PeerIdentity>().Credentials.Trust.TryAdopt(Authority.ReadTrustList(ca, TimeProvider.System));
+
+        Assert.StartsWith(
+            "bring beta back, or make them in a new campaign", Assert.Single(await FindingsAsync(alpha)).Remedy);
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            () => alpha.Client.RetryCampaignAsync(new() { Campaign = id }).ResponseAsync);
+        Assert.Equal(StatusCode.PermissionDenied, refused.StatusCode);
+        Assert.All(["left the lab", "'swarm campaign run FILE'"], text => Assert.Contains(text, refused.Status.Detail));
+        Assert.Equal(ActivityState.Completed, await alpha.StateOfAsync(id));
     }
 
     private static ActivitySpec Make(string text, string? agent = null)

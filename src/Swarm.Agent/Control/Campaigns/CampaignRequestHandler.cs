@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
@@ -14,7 +15,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Handles control API requests about campaigns.</summary>
 internal sealed class CampaignRequestHandler(
     LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages,
-    SubmissionHandler submissions, LostResultFinder losses, ResumePlanner resume)
+    SubmissionHandler submissions, LostResultFinder losses, ResumePlanner resume, UserAuthenticator users)
 {
     private const int DefaultPage = 1000;
     private const int DefaultList = 100;
@@ -155,6 +156,14 @@ internal sealed class CampaignRequestHandler(
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 CampaignAccess.Require(caller, found, "retry it");
+                if (users.GetVerificationError(found) is { } error)
+                {
+                    throw new SwarmException(
+                        ErrorCode.NotAllowed,
+                        $"campaign {found.Graph.Id} cannot be retried, because agents no longer accept its owner's "
+                        + $"signature; run it as a new campaign with 'swarm campaign run FILE' ({error})");
+                }
+
                 int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
                 return (found.Graph.Id, named);
             },

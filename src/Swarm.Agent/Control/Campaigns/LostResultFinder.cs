@@ -1,4 +1,5 @@
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Core;
@@ -10,7 +11,8 @@ using Swarm.Core.Views;
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>Finds the results of a campaign that no reachable agent holds, for a retry and for the views.</summary>
-internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies)
+internal sealed class LostResultFinder(
+    LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies, UserAuthenticator users)
 {
     /// <summary>The most results that one description covers.</summary>
     internal const int MaxDescribed = 5000;
@@ -101,6 +103,7 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
         ];
         AgentId[] keepers =
             [.. absent.Where(one => one.Capabilities.Allow.Names(campaign.Owner)).Select(one => one.Agent)];
+        bool isOwnerRefused = users.GetVerificationError(campaign) is not null;
         return
         [
             .. from result in missing.OrderBy(one => one.Index)
@@ -116,7 +119,9 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
                    result.Holder.Text,
                    [.. awaited.Take(MaxAwaited).Select(agent => agent.Text)])
                {
-                   CanRetry = result.CanRun && campaign.CanRemake(result.Index, queries.Protocol),
+                   CanRetry = !isOwnerRefused && result.CanRun && campaign.CanRemake(result.Index, queries.Protocol),
+                   IsOwnerRefused = isOwnerRefused,
+                   IsUnplaceable = !isOwnerRefused && !result.CanRun,
                    IsFinal = IsFinal(campaign, result.Index),
                },
         ];
@@ -125,6 +130,9 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
     private static string Explain(Result left, HashSet<AgentId> silent) =>
         silent.Contains(left.Holder) ? $"agent '{left.Holder}' did not answer: retry again in a few seconds"
         : !left.CanRun && left.Holder.IsSite ? "no member or linked site can run it: see 'swarm site list'"
+        : !left.CanRun && left.IsHolderEvicted
+            ? $"no member can run it, and agent '{left.Holder}' was evicted: change the activity's placement or needs "
+                + "to fit a running agent, then use 'swarm campaign run FILE --resume CAMPAIGN'"
         : !left.CanRun ? $"no member can run it: start agent '{left.Holder}'"
         : $"retry again: one retry makes at most {LostOutput.MaxReported} results";
 
@@ -157,7 +165,8 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
                    activity.Outputs!,
                    queries.View.Members.Any(member => queries.GetRefusalReason(member, campaign.Owner, spec) is null)
                        || queries.Sites.Links.Any(
-                           link => queries.Sites.GetRefusalReason(link, graph, campaign.Owner, spec) is null)),
+                           link => queries.Sites.GetRefusalReason(link, graph, campaign.Owner, spec) is null),
+                   queries.GetEvictionReason(activity.Agent!.Value) is not null),
         ];
     }
 
@@ -214,5 +223,6 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
 
     /// <summary>A completed activity, and whether a member could run it again.</summary>
     private sealed record Result(
-        int Index, string Name, Attempt Attempt, AgentId Holder, OutputManifest Outputs, bool CanRun);
+        int Index, string Name, Attempt Attempt, AgentId Holder, OutputManifest Outputs, bool CanRun,
+        bool IsHolderEvicted);
 }

@@ -38,6 +38,8 @@ internal sealed class MissingResultHandler(ICoreReader reader, CopyFinder copies
                     Awaited = { one.Awaited },
                     CanRetry = one.CanRetry,
                     IsFinal = one.IsFinal,
+                    IsOwnerRefused = one.IsOwnerRefused,
+                    IsUnplaceable = one.IsUnplaceable,
                 }),
             },
         };

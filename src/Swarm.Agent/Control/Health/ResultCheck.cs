@@ -1,4 +1,5 @@
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
@@ -11,11 +12,13 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control.Health;
 
 /// <summary>
-/// Finds the finished campaigns whose results are away or lost. It looks at those that an absent or evicted agent
-/// worked on, and at the newest, which show a disk that was emptied. A verdict is kept until its campaign or the
-/// members change, and a check that runs out of time is continued by the next.
+/// Finds the finished campaigns whose results are away or lost. It looks first at those that an absent or evicted agent
+/// worked on and at the newest, and then sweeps all others, because any agent may have come back with an empty disk. A
+/// verdict is kept until its campaign or the members change, and a check that runs out of time is continued by the
+/// next.
 /// </summary>
-internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostResultFinder finder, TimeProvider time)
+internal sealed class ResultCheck(
+    PeerIdentity identity, ICoreReader reader, CopyFinder copies, LostResultFinder finder, TimeProvider time)
 {
     private const int NewestCampaigns = 10;
     private const int MaxNamed = 3;
@@ -29,7 +32,10 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
     private readonly Dictionary<CampaignId, Verdict> _verdicts = [];
     private readonly Dictionary<CampaignId, CampaignHeader> _due = [];
     private readonly HashSet<CampaignId> _slow = [];
+    private readonly HashSet<CampaignId> _running = [];
+    private CampaignSweep _sweep = new(time);
     private Seen? _seen;
+    private long _trustVersion;
 
     private readonly Lock _gate = new();
     private Task<V1.HealthFinding[]> _checking = Task.FromResult<V1.HealthFinding[]>([]);
@@ -67,11 +73,12 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
             one => one.Name == one.Id.Text ? one.Name : $"{Printable.Of(one.Name, 60)} ({one.Id})"));
         string more = campaigns.Length > MaxNamed ? $" and {campaigns.Length - MaxNamed} more" : "";
         string delete = first.IsLost ? $", or give them up with 'swarm campaign delete {first.Campaign}'" : "";
+        string others = campaigns.Length > 1 ? "; do the same for each of the other campaigns" : "";
         return HealthFindings.Problem(
             first.IsLost ? HealthFindings.LostResult : HealthFindings.AwayResult,
             owner,
             $"results of {named}{more} are {first.Whereabouts}",
-            first.GetRemedy() + delete).AsNote(!first.IsLost);
+            first.GetRemedy() + delete + others).AsNote(!first.IsLost);
     }
 
     private async Task<V1.HealthFinding[]> CheckAsync()
@@ -93,20 +100,43 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
         }
 
         // Files are also removed and restored by hand, and a campaign that has ended may have made another's again.
-        bool hasNews = _due.Count > 0;
+        // A revocation changes the remedy.
+        long trustVersion = identity.Credentials.Trust.Bundle.Version;
+        bool hasNews = _due.Count > 0 || trustVersion != _trustVersion;
+        _trustVersion = trustVersion;
         CampaignHeader[] order =
         [
-            .. _due.Values.OrderBy(one => _slow.Contains(one.Id)).ThenByDescending(one => one.Accepted),
+            .. _due.Values.Where(one => !_slow.Contains(one.Id)).OrderByDescending(one => one.Accepted),
             .. _verdicts.Values.Where(one => IsWatched(one.Header.Id) && !_due.ContainsKey(one.Header.Id)
                     && (time.GetElapsedTime(one.CheckedAt) > s_maxAge || (hasNews && one.Missing.Length > 0)))
                 .OrderBy(one => one.CheckedAt).Select(one => one.Header),
         ];
-        foreach (CampaignHeader header in order.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < s_budget))
+        CampaignHeader[] slow = [.. _due.Values.Where(one => _slow.Contains(one.Id))];
+        foreach (CampaignHeader header in WithinBudget(order))
         {
-            await ExamineAsync(header, survey, onlyOfAbsent: !IsWatched(header.Id), late.Token);
+            await ExamineAsync(header, survey, isKept: true, late.Token);
+        }
+
+        // After a failure the broker may be down, which would make every further campaign due.
+        TimeSpan left = s_budget - time.GetElapsedTime(began);
+        foreach (CampaignHeader header in _sweep.Continue(seen.Headers, left > s_budget / 2 ? left : s_budget / 2))
+        {
+            if (IsFinished(header) && !_due.ContainsKey(header.Id) && !IsWatched(header.Id)
+                && (late.IsCancellationRequested || !await ExamineAsync(header, survey, isKept: false, late.Token)))
+            {
+                break;
+            }
+        }
+
+        foreach (CampaignHeader header in WithinBudget(slow))
+        {
+            await ExamineAsync(header, survey, isKept: true, late.Token);
         }
 
         return [.. Findings()];
+
+        IEnumerable<CampaignHeader> WithinBudget(CampaignHeader[] headers) =>
+            headers.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < s_budget);
 
         bool IsWatched(CampaignId id) => newest.ContainsKey(id) || HasMissing(id);
     }
@@ -121,12 +151,14 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
         {
             _verdicts.Remove(dropped);
             _due.Remove(dropped);
+            _running.Remove(dropped);
         }
 
         if (seen.Members != _seen?.Members)
         {
             _due.Clear();
             _slow.Clear();
+            _sweep = new CampaignSweep(time);
             foreach (CampaignId whole in _verdicts.Keys.Where(id => !HasMissing(id)).ToArray())
             {
                 _verdicts.Remove(whole);
@@ -139,15 +171,23 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
             }
         }
 
-        foreach (CampaignHeader header in _seen is null ? [] : seen.Headers.ChangedSince(_seen.Headers))
+        foreach (CampaignHeader header in seen.Headers.ChangedSince((_seen ?? seen).Headers))
         {
+            // The sweep may have passed it while it was running.
+            bool hasEnded = header.State.IsFinal() && _running.Remove(header.Id);
+            if (!header.State.IsFinal() && !header.IsDeleted)
+            {
+                _running.Add(header.Id);
+            }
+
             if (!IsFinished(header))
             {
                 _verdicts.Remove(header.Id);
                 _due.Remove(header.Id);
             }
             else if (_verdicts.GetValueOrDefault(header.Id) is { } known
-                ? known.Header.LastChange != header.LastChange : affected.Any(headers => headers.Matches(header)))
+                ? known.Header.LastChange != header.LastChange
+                : hasEnded || affected.Any(headers => headers.Matches(header)))
             {
                 _due[header.Id] = header;
             }
@@ -156,20 +196,29 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
         _seen = seen;
     }
 
-    private async Task ExamineAsync(
-        CampaignHeader header, HolderSurvey survey, bool onlyOfAbsent, CancellationToken cancellationToken)
+    // The sweep keeps no verdict on a campaign that is whole, because there may be very many.
+    private async Task<bool> ExamineAsync(
+        CampaignHeader header, HolderSurvey survey, bool isKept, CancellationToken cancellationToken)
     {
         try
         {
             MissingResult[] missing =
-                await finder.DescribeAsync(header.Id, [], onlyOfAbsent, survey, cancellationToken);
-            _verdicts[header.Id] = new Verdict(header, [.. missing.DistinctBy(one => one.Cause)], time.GetTimestamp());
+                await finder.DescribeAsync(header.Id, [], onlyOfAbsent: false, survey, cancellationToken);
+            if (isKept || missing.Length > 0)
+            {
+                _verdicts[header.Id] = new(header, [.. missing.DistinctBy(one => one.Cause)], time.GetTimestamp());
+            }
+
             _due.Remove(header.Id);
+            _slow.Remove(header.Id);
+            return true;
         }
         catch (Exception failure) when (failure is OperationCanceledException or SwarmException or IOException)
         {
-            // It stays due, but must not keep the others from being examined.
+            // It is due, but must not keep the others from being examined.
+            _due[header.Id] = header;
             _slow.Add(header.Id);
+            return false;
         }
     }
 
@@ -182,10 +231,10 @@ internal sealed class ResultCheck(ICoreReader reader, CopyFinder copies, LostRes
             group (verdict.Header, Result: result) by verdict.Header.Owner into owned
             from same in owned.GroupBy(one => one.Result.Cause).Take(MaxCauses)
             select Describe(owned.Key, same.First().Result, [.. same.Select(one => one.Header)]);
-        return _due.Count == 0 ? missing : missing.Append(HealthFindings.Problem(
+        return _due.Count == 0 && !_sweep.IsBehind ? missing : missing.Append(HealthFindings.Problem(
             HealthFindings.Copies,
             "",
-            $"the results of {_due.Count} campaigns have not been checked yet",
+            $"the results of {(_sweep.IsBehind ? "older" : $"{_due.Count}")} campaigns have not been checked yet",
             "run 'swarm status' again, which continues with them").AsNote());
     }
 

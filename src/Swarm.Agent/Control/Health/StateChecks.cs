@@ -1,3 +1,4 @@
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Triggers;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Triggers;
@@ -46,14 +47,16 @@ internal static class StateChecks
     internal static V1.HealthFinding? OfCopies(CoreQueries queries)
     {
         const string What = "results have one copy, and are lost with the disk of their host";
-        const string Add = "start a second host or add one with 'swarm invite NEW'";
+        string add = LostResultFinder.EverSeen(queries).FirstOrDefault(one => one.Capabilities.EndsMicros == 0
+                && queries.View.Find(one.Agent) is null && queries.GetEvictionReason(one.Agent) is null) is { } absent
+            ? $"start {absent.Agent} again" : "add a second host with 'swarm invite NEW'";
         bool isAlone = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0) < 2;
         string? remedy = (queries.Copies, isAlone) switch
         {
             (1, false) => $"run 'swarm data copies {ActivitySpec.UsualCopies}'",
-            (1, true) => $"run 'swarm data copies {ActivitySpec.UsualCopies}', and {Add}",
+            (1, true) => $"run 'swarm data copies {ActivitySpec.UsualCopies}', and {add}",
             (ActivitySpec.UsualCopies, true) =>
-                $"{Add}; 'swarm data copies' is {queries.Copies}, so it then gets a copy of each if it has room",
+                $"{add}; 'swarm data copies' is {queries.Copies}, so it then gets a copy of each if it has room",
             _ => null,
         };
         return remedy is null ? null : Problem(Protocol.HealthFindings.Copies, "", What, remedy).AsNote();

@@ -4,6 +4,7 @@ using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Core.State.Triggers;
 
 namespace Swarm.Agent.Security.Users;
@@ -92,6 +93,13 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
         : Authenticate(
             proof, trigger.Definition.Digest, DateTimeOffset.UnixEpoch.AddMicroseconds(trigger.AddedMicros), out _)
             .VerificationError;
+
+    /// <summary>The same for a campaign, which agents then refuse to run. It may be archived.</summary>
+    internal string? GetVerificationError(CampaignQueries campaign) =>
+        campaign is not { Owner: { VerificationError: null, Site: null }, Proof: { } proof }
+            ? campaign.Owner.VerificationError
+            : Authenticate(proof, campaign.Body, DateTimeOffset.UnixEpoch.AddMicroseconds(campaign.SignedMicros), out _)
+                .VerificationError;
 
     /// <summary>Authenticates a signed API call.</summary>
     /// <param name="certificates">The caller's chain, each certificate in DER.</param>
