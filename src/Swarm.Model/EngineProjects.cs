@@ -10,6 +10,15 @@ internal static class EngineProjects
     /// <summary>The option that marks such a step. Its arguments are all the engine's own.</summary>
     internal const string Option = "project";
 
+    /// <summary>
+    /// The input with the modification times of a Snakemake project's files. Each line has nanoseconds since 1970, a
+    /// tab and a path.
+    /// </summary>
+    internal const string TimesFile = ".swarm-times";
+
+    /// <summary>Where the step leaves the output of <c>snakemake --summary</c>, whose first column is a file.</summary>
+    internal const string SummaryFile = ".swarm-summary";
+
     /// <summary>The remedy for a workflow that lacks its data or its outputs.</summary>
     internal const string Advice = "run its whole folder with Step(NAME).Snakemake(FOLDER) or .Cwl(FOLDER, FILE)";
 

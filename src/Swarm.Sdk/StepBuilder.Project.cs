@@ -6,7 +6,7 @@ public sealed partial class StepBuilder
 {
     /// <summary>
     /// Adds the activity, which runs <c>snakemake</c> in a copy of a project's folder: <c>Snakemake("rnaseq")</c>. The
-    /// files that it creates or replaces there are its results. It makes them all anew, whatever the folder holds.
+    /// outputs of its rules, also those that are up to date, and any other file that it writes there are its results.
     /// </summary>
     /// <param name="folder">The folder, from that of the campaign file. Its hidden files are not sent.</param>
     /// <param name="arguments">Targets and options, as you would type them there. Values are as for Run.</param>

@@ -7,13 +7,26 @@ namespace Swarm.EndToEndTests;
 /// <summary>The folder of a Snakemake or CWL project gives the same files as a run of its engine by hand.</summary>
 public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
+    private const string OddRules = """
+        rule first:
+            output: "first.txt"
+            shell: "echo 1 > {output}"
+        rule links:
+            input: "first.txt"
+            shell: "ln -s {input} inside; ln -s /etc/passwd outside; ln -s nothing broken"
+        rule fails:
+            input: "first.txt"
+            log: "fails.log"
+            shell: "echo why > {log}; echo no such sample >&2; exit 3"
+        """;
+
     private static readonly Dictionary<string, string> s_snakemake = new()
     {
         ["workflow/Snakefile"] = """
             configfile: "config/config.yaml"
             include: "rules/count.smk"
             rule all:
-                input: "results/total.txt", "data/index"
+                input: "results/total.txt", "data/index", "results/word.txt"
                 default_target: True
             rule total:
                 input: expand("results/counts/{s}.n", s=sorted(glob_wildcards("data/{s}.txt").s))
@@ -23,6 +36,11 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             rule index:
                 output: directory("data/index")
                 shell: "mkdir {output}; echo i > {output}/part"
+            rule word:
+                input: "data/a.txt"
+                output: "results/word.txt"
+                params: word=config["word"]
+                shell: "echo {params.word} > {output}"
             """,
         ["workflow/rules/count.smk"] = """
             rule count:
@@ -32,11 +50,23 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             """,
         ["workflow/scripts/count.py"] =
             "open(snakemake.output[0], 'w').write('%d\\n' % len(open(snakemake.input[0]).read()))",
-        ["config/config.yaml"] = "title: lengths\n",
+        ["config/config.yaml"] = "title: lengths\nword: one\n",
         ["data/a.txt"] = "1\n",
         ["data/b.txt"] = "1\n2\n",
         ["logs/.gitkeep"] = "",
         ["secrets/readme"] = "",
+    };
+
+    // The corrected count and the index are up to date. Only the times show that b.n is not, and only Snakemake's
+    // records that word.txt is not.
+    private static readonly Dictionary<string, string> s_afterEdits = new()
+    {
+        ["results/counts/a.n"] = "corrected\n",
+        ["results/counts/b.n"] = "6\n",
+        ["results/total.txt"] = "lengths\ncorrected\n6\nreadme\n",
+        ["results/word.txt"] = "two\n",
+        ["data/index/part"] = "i\n",
+        ["logs/total"] = "done\n",
     };
 
     private static readonly Dictionary<string, string> s_cwl = new()
@@ -65,13 +95,11 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
     };
 
     [RequiresTool("nats-server", "snakemake")]
-    public async Task A_snakemake_project_with_outdated_outputs_and_its_results_folder_inside()
+    public async Task A_snakemake_project_that_was_run_and_edited_by_hand_with_its_results_folder_inside()
     {
         await using TestHome home = new();
-        Dictionary<string, string> expected = await RunByHandAsync(home, s_snakemake, "snakemake", "--cores", "1");
-        Write(home, "p", s_snakemake.Concat(expected).Append(new("secrets/.token", "hidden")));
-        home.File("p/results/counts/b.n", "outdated\n");
-        home.File("p/results/total.txt", "outdated\n");
+        await RunAndEditByHandAsync(home, "p");
+        home.File("p/secrets/.token", "hidden");
         home.File("p/c.cs", """
             var c = new Swarm.Sdk.Campaign("project");
             c.Step("flow").Snakemake(".");
@@ -81,11 +109,11 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
 
         CommandResult first = (await home.RunAsync(run)).AssertSuccess();
 
-        Assert.Equal(5, expected.Count);
-        Assert.Equal(expected, FilesIn(home.File("p/results/swarm/flow")));
-        Assert.Equal("outdated\n", File.ReadAllText(home.File("p/results/total.txt")));
-        Assert.StartsWith($"Project {home.File("p")}: 12 file(s), ", first.Error);
-        Assert.DoesNotContain("not outputs", first.Output);
+        Assert.Equal(s_afterEdits, FilesIn(home.File("p/results/swarm/flow")));
+        Assert.Equal("lengths\n2\n4\nreadme\n", File.ReadAllText(home.File("p/results/total.txt")));
+        Assert.StartsWith($"Project {home.File("p")}: 14 file(s), ", first.Error);
+        Assert.EndsWith("a broken link: secrets/.token.", first.Error.Split('\n')[0]);
+        Assert.DoesNotContain("warning", first.Error + first.Output, StringComparison.OrdinalIgnoreCase);
 
         // The saved results are no inputs, so nothing has changed.
         CommandResult second = (await home.RunAsync([.. run, "--resume", "last"])).AssertSuccess();
@@ -125,6 +153,14 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         Assert.Equal(["Snakefile", "found.txt"], found.TrimEnd().Split('\n').Order(StringComparer.Ordinal));
     }
 
+    private static async Task RunAndEditByHandAsync(TestHome home, string folder)
+    {
+        await RunByHandAsync(home, folder, s_snakemake, "snakemake", "--cores", "1");
+        home.File($"{folder}/results/counts/a.n", "corrected\n");
+        home.File($"{folder}/data/b.txt", "1\n2\n3\n");
+        home.File($"{folder}/config/config.yaml", "title: lengths\nword: two\n");
+    }
+
     private static void Write(TestHome home, string folder, IEnumerable<KeyValuePair<string, string>> files)
     {
         foreach ((string path, string text) in files)
@@ -141,9 +177,8 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
 
     // Returns the files that the engine has added.
     private static async Task<Dictionary<string, string>> RunByHandAsync(
-        TestHome home, Dictionary<string, string> project, params string[] command)
+        TestHome home, string folder, Dictionary<string, string> project, params string[] command)
     {
-        string folder = $"by-hand/{command[0]}";
         Write(home, folder, project);
         await using ChildProgram engine = ChildProgram.Start(command, home.Variables, home.File(folder));
         (await engine.WaitAsync(Limit)).AssertSuccess();
@@ -158,11 +193,10 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
         await using ChildProgram? worker = !hasWorker ? null
             : home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
-        Dictionary<string, string> counted =
-            await RunByHandAsync(home, s_snakemake, "snakemake", "--cores", "1", "--config", "title=other");
-        Dictionary<string, string> sorted = await RunByHandAsync(home, s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
-        Write(home, "count", s_snakemake.Append(new("results/counts/a.n", "outdated\n")));
-        Write(home, "sort", s_cwl.Concat(sorted));
+        await RunAndEditByHandAsync(home, "count");
+        Dictionary<string, string> sorted =
+            await RunByHandAsync(home, "sort", s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
+        Write(home, "odd", [new("Snakefile", OddRules)]);
 
         CommandResult result = await RunAsync(home, """
             using Swarm.Sdk;
@@ -171,13 +205,25 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             var count = c.Step("count").Snakemake("count", "all", "--config", "title=other");
             c.Step("sort").Cwl("sort", "main.cwl", "jobs/job.yml");
             c.Step("next").Bash($"cp {count.Output["results/total.txt"]} {Result("copy.txt")}");
+            c.Step("links").Snakemake("odd", "links");
+            c.Step("fails").Snakemake("odd", "fails");
             await c.DispatchAsync();
             """, "--results", "out");
 
-        result.AssertSuccess();
+        Dictionary<string, string> counted = await RunByHandAsync(
+            home, "count", [], "snakemake", "--cores", "1", "all", "--config", "title=other");
         Assert.Equal(new() { ["a.sorted"] = "1\n2\n", ["b.sorted"] = "y\nz\n" }, sorted);
         Assert.Equal(sorted, FilesIn(home.File("out/sort")));
-        Assert.Equal(counted, FilesIn(home.File("out/count")));
-        Assert.Equal("other\n2\n4\nreadme\n", File.ReadAllText(home.File("out/copy.txt")));
+        Assert.Equal(
+            s_afterEdits.Keys.ToDictionary(path => path, path => counted[path]), FilesIn(home.File("out/count")));
+        Assert.Equal("other\ncorrected\n6\nreadme\n", File.ReadAllText(home.File("out/copy.txt")));
+
+        Assert.Equal(new() { ["first.txt"] = "1\n", ["inside"] = "1\n" }, FilesIn(home.File("out/links")));
+        Assert.Contains("lead out of the project: 'broken', 'outside'.", result.Output);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Matches("no such sample\\s+Error in rule fails:\\s+log: fails.log", result.Output);
+        (await swarm.RunAsync("data", "get", "last", "left", "--leftovers")).AssertSuccess();
+        Assert.Equal(new() { ["first.txt"] = "1\n", ["fails.log"] = "why\n" }, FilesIn(home.File("left/fails")));
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Swarm.Model;
 using Swarm.Plugins.Shell;
 
@@ -7,7 +8,7 @@ namespace Swarm.Plugins.Engines;
 /// Runs a workflow of another engine as one activity, with that engine's own program, in the activity's folder and on
 /// its cores.
 /// </summary>
-internal sealed class EnginePlugin : IActivityPlugin
+internal sealed partial class EnginePlugin : IActivityPlugin
 {
     private readonly Func<ActivityContext, string[]> _command;
     private PluginSite? _site;
@@ -73,13 +74,19 @@ internal sealed class EnginePlugin : IActivityPlugin
                 ErrorPath = context.ErrorLogPath,
             }),
             cancellationToken);
-        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+        string errors = Name == EngineProjects.Snakemake
+            ? SnakemakeCommand.CauseIn(result.ErrorTail) : Colours().Replace(result.ErrorTail, "");
+        return ProcessOutcome.Describe(result with { ErrorTail = errors }, context.Spec.TimeLimit);
     }
+
+    // cwltool colours its log also when that is no terminal.
+    [GeneratedRegex(@"\e\[[0-9;]*m")]
+    private static partial Regex Colours();
 
     private static string? ProblemOf(ActivitySpec activity) => (EngineProjects.IsProject(activity), activity) switch
     {
         (true, { Checkpoint: not null }) =>
-            "a project makes all its files anew, so it cannot continue from a checkpoint; remove Checkpoint",
+            "a project starts from the files of its folder, and cannot continue from a checkpoint; remove Checkpoint",
         (true, { OutputDirectory: not null }) => "a project leaves its results in its own folder; remove LeavesIn",
         (true, { Plugin: EngineProjects.Snakemake }) => null,
         (_, { Arguments.Count: 0 }) => "it names no workflow; give its file",

@@ -9,13 +9,16 @@ internal static class SnakemakeCommand
     private static readonly string[] s_ownLimits =
         ["--profile", "--workflow-profile", "--executor", "-e", "--cluster", "--slurm", "--drmaa", "--kubernetes"];
 
+    // The summary lists the rules' outputs, which are results also if they are up to date.
+    private const string ProjectScript =
+        $"""snakemake --summary "$@" >{EngineProjects.SummaryFile} 2>/dev/null </dev/null; exec snakemake "$@" """;
+
     /// <summary>The program and its arguments.</summary>
     internal static string[] Of(ActivityContext context)
     {
-        // A project comes without the times of its files and without .snakemake, so an outdated output of a run by hand
-        // would pass for a current one.
         bool isProject = EngineProjects.IsProject(context.Spec);
-        string[] start = isProject ? ["--forceall"] : ["--snakefile", context.Arguments[0]];
+        string[] start = isProject
+            ? ["/bin/sh", "-c", ProjectScript, "snakemake"] : ["snakemake", "--snakefile", context.Arguments[0]];
         List<string> own = [.. context.Arguments.Skip(isProject ? 0 : 1)];
         string[] total = [];
         if (context.Spec.Resources.MemoryBytes >> 20 is > 0 and var mib && !HasOwnLimits(context))
@@ -30,7 +33,27 @@ internal static class SnakemakeCommand
 
         // The last option ends the list of resources, which would swallow the targets.
         int cores = Math.Max(1, (int)context.Spec.Resources.Cores);
-        return ["snakemake", .. start, "--cores", $"{cores}", .. total, "--nocolor", .. own];
+        return [.. start, "--cores", $"{cores}", .. total, "--nocolor", .. own];
+    }
+
+    /// <summary>
+    /// The part of Snakemake's error output that is about the last failed rule: what its program printed last, its name
+    /// and its files. The lines after that are the same for every failure.
+    /// </summary>
+    internal static string CauseIn(string errors)
+    {
+        string[] lines = errors.Split('\n');
+        int at = Array.FindLastIndex(lines, line => line.StartsWith("Error in rule ", StringComparison.Ordinal));
+        if (at < 0 || lines[at..].Contains("RuleException:"))
+        {
+            return errors;
+        }
+
+        IEnumerable<string> printed = Enumerable.Reverse(lines[..at]).SkipWhile(line => line is ['[', .., ']'])
+            .TakeWhile(line => line.Length > 0).Take(2).Reverse();
+        IEnumerable<string> files = lines[(at + 1)..].TakeWhile(line => line.StartsWith(' '))
+            .Where(line => line.TrimStart().Split(':')[0] is "output" or "log");
+        return string.Join('\n', [.. printed, lines[at], .. files]);
     }
 
     private static bool HasOwnLimits(ActivityContext context) =>

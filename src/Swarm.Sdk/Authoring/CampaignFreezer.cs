@@ -63,6 +63,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
                 .. Functions.Graph.CallWarnings.For(campaign),
                 .. ProjectBinder.WarningsFor(withBodies),
+                .. campaign.Projects.Values.Select(project => project.Warning).OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),
                 .. KeptMarks.WarningsFor(marks, withBodies),
             ],

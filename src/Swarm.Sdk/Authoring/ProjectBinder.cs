@@ -59,6 +59,11 @@ internal sealed class ProjectBinder(Campaign campaign)
             }
 
             activity.Reads(project.Inputs);
+            if (activity.Draft.Plugin == EngineProjects.Snakemake)
+            {
+                activity.Reads(project.History);
+            }
+
             return null;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Authoring;
@@ -11,12 +13,21 @@ internal sealed class ProjectFolder
     // A campaign bundles only files, so this one makes a folder exist that has nothing else to send.
     private const string Placeholder = ".swarm-keep";
 
+    // Snakemake takes the time of a folder that a rule has made from this file.
+    private const string FolderTime = ".snakemake_timestamp";
+    private const int MaxNamed = 5;
+
+    // How Snakemake made each output, and which outputs it did not finish.
+    private static readonly string[] s_records = ["metadata", "incomplete"];
+
     private readonly string _root;
     private readonly string _campaign;
     private readonly string? _results;
     private readonly HashSet<string> _own;
-    private int _files;
-    private int _behind;
+    private readonly List<string> _files = [];
+    private readonly List<string> _behind = [];
+    private readonly List<Input> _records = [];
+    private readonly StringBuilder _times = new();
     private long _sizeBytes;
     private string? _emptyFile;
     private bool _isAnnounced;
@@ -33,9 +44,24 @@ internal sealed class ProjectFolder
         }
 
         Inputs = [.. Choose("", []).Parts];
+        Warning = OutsidePaths.FindIn(root, _files) is not var (file, path) ? null
+            : $"the project's file '{Printable.Of(file, 100)}' names '{Printable.Of(path, 300)}', which is not sent, "
+                + "and --resume does not notice its changes; name it by a relative path to a link in the project";
     }
 
     internal IReadOnlyList<Input> Inputs { get; }
+
+    /// <summary>What Snakemake decides by whether an output is up to date: the files' times and its records.</summary>
+    internal IReadOnlyList<Input> History => field ??=
+    [
+        .. _records,
+        new Input(
+            GeneratedFiles.Write("value", append => append(Encoding.UTF8.GetBytes($"{_times}"))),
+            EngineProjects.TimesFile).Writable(),
+    ];
+
+    /// <summary>The warning about data outside the folder; null if there is none.</summary>
+    internal string? Warning { get; }
 
     /// <summary>Prints the size, once, before anything is read or sent.</summary>
     internal void Announce()
@@ -43,9 +69,11 @@ internal sealed class ProjectFolder
         if (!_isAnnounced)
         {
             _isAnnounced = true;
+            string behind = string.Join(", ", _behind.Take(MaxNamed).Select(name => Printable.Of(name, 80)))
+                + (_behind.Count > MaxNamed ? $" and {_behind.Count - MaxNamed} more" : "");
             Console.Error.WriteLine(
-                $"Project {Printable.Of(_root, 300)}: {_files} file(s), {ByteSizes.Format(_sizeBytes)}"
-                + (_behind > 0 ? $", without {_behind} hidden file(s), hidden folder(s) or broken link(s)." : "."));
+                $"Project {Printable.Of(_root, 300)}: {_files.Count} file(s), {ByteSizes.Format(_sizeBytes)}."
+                + (_behind.Count > 0 ? $" Not sent, because hidden or a broken link: {behind}." : ""));
         }
     }
 
@@ -76,20 +104,28 @@ internal sealed class ProjectFolder
             {
                 isWhole = false;
             }
-            else if (Path.GetFileName(entry)[0] == '.' || IsBroken(target) || target == real || above.Contains(target))
+            else if (Path.GetFileName(entry) is ['.', ..] and not FolderTime
+                || IsBroken(target) || target == real || above.Contains(target))
             {
-                (isWhole, hasHidden, _behind) = (false, true, _behind + 1);
+                (isWhole, hasHidden) = (false, true);
+                LeaveBehind(name, entry);
             }
             else if (Directory.Exists(target))
             {
                 (List<Input> inner, bool isInnerWhole) = Choose(name, [.. above, real]);
                 parts.AddRange(isInnerWhole ? [InputOf(name)] : inner);
                 isWhole &= isInnerWhole;
+                if (isInnerWhole)
+                {
+                    AddTime(name, target);
+                }
             }
             else
             {
                 parts.Add(InputOf(name));
-                (_files, _sizeBytes) = (_files + 1, _sizeBytes + new FileInfo(target).Length);
+                _files.Add(name);
+                _sizeBytes += new FileInfo(target).Length;
+                AddTime(name, target);
             }
         }
 
@@ -100,6 +136,26 @@ internal sealed class ProjectFolder
 
         return (parts, isWhole);
     }
+
+    private void LeaveBehind(string name, string path)
+    {
+        if (Path.GetFileName(name) == ".snakemake")
+        {
+            _records.AddRange(
+                from record in s_records
+                let folder = Path.Combine(path, record)
+                where Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()
+                select InputOf($"{name}/{record}"));
+        }
+        else if (!Path.GetFileName(name).StartsWith(".git", StringComparison.Ordinal))
+        {
+            _behind.Add(name);
+        }
+    }
+
+    private void AddTime(string name, string path) => _times.Append(
+        CultureInfo.InvariantCulture,
+        $"{Math.Max(0, (File.GetLastWriteTimeUtc(path) - DateTime.UnixEpoch).Ticks) * 100}\t{name}\n");
 
     private static bool IsBroken(string target) => !Path.Exists(target) || new FileInfo(target).LinkTarget is not null;
 

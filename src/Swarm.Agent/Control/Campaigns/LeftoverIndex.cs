@@ -35,17 +35,26 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
         foreach (IGrouping<CampaignId, (int Index, ActivityId Run)> same in runs.GroupBy(one => one.Run.Campaign))
         {
             // The query opens an archived campaign. A deleted one has no leftovers.
-            IReadOnlyList<CampaignChange> warned = await reader.QueryAsync(
+            CampaignChange[] ends = await reader.QueryAsync(
                 (core, _) => core.Queries.Find(same.Key) is { } origin && CampaignAccess.Has(caller, origin)
-                    ? watch.WarningsOf(same.Key) : [],
+                    ? EndsOf(origin.Graph) : [],
                 cancellationToken);
             kept.AddRange(
-                from end in warned
-                where end.Agent is not null && Leftovers.AreKept(end.Message)
+                from end in ends
+                where end.Agent is not null
                 join one in same on end.Activity equals one.Run.Index
                 select (graph.Activities[one.Index].Name, end));
         }
 
         return kept;
     }
+
+    // A failed project keeps what its finished jobs have made.
+    private CampaignChange[] EndsOf(CampaignGraph graph) =>
+    [
+        .. watch.WarningsOf(graph.Id).Where(end => Leftovers.AreKept(end.Message)),
+        .. Enumerable.Range(0, graph.Activities.Count).Where(index => EngineProjects.IsProject(graph.Activities[index]))
+            .Select(index => watch.LastOf(new ActivityId(graph.Id, index))).OfType<CampaignChange>()
+            .Where(last => last.State == ActivityState.Failed),
+    ];
 }

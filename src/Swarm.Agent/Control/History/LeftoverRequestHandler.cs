@@ -54,7 +54,7 @@ internal sealed class LeftoverRequestHandler(
         (string Path, string Name)[] files = [.. staging.Leftovers.FilesOf(query.Activity, query.Attempt ?? new(1))];
         V1.LeftoverChunk gone = new()
         {
-            Problem = $"agent {facts.Agent} has deleted them, because they were too old or it needed the space",
+            Problem = $"agent {facts.Agent} has none; it deletes them when they are too old, or it needs the space",
         };
         if (files.Length == 0)
         {

@@ -100,7 +100,7 @@ internal sealed class AttemptRun(
 
         if (ran.Failure is { } failure)
         {
-            return new AttemptResult(failure);
+            return new AttemptResult(LeftoverKeeper.KeepWork(attempt, ran.Staged, failure));
         }
 
         string? changedInput = await _collect.FindChangedInputAsync(ran, cancellationToken);

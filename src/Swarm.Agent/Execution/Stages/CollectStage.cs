@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Stages;
@@ -56,6 +57,8 @@ internal sealed class CollectStage(AttemptScope attempt)
     {
         long start = attempt.Meter.Start();
         ResultWait wait = new(attempt, "", cancellationToken);
+        string linkWarning = !EngineProjects.IsProject(attempt.Spec) ? ""
+            : ran.Staged.Secrets.Mask(new ProjectCopy(attempt.Workspace).RemoveStrayLinks(ran.Staged.Inputs.Layout));
         StoredOutputs stored = await StoreAsync(ran, wait, cancellationToken);
 
         // An output may be a renamed or linked input, which its other readers can change until it is stored.
@@ -74,7 +77,7 @@ internal sealed class CollectStage(AttemptScope attempt)
         string[] warnings =
         [
             ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings,
-            LeftoverKeeper.Keep(attempt, ran.Staged, files),
+            linkWarning, LeftoverKeeper.Keep(attempt, ran.Staged, files),
         ];
         return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }

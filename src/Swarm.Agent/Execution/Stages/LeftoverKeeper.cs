@@ -3,10 +3,11 @@ using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Stages;
 
-/// <summary>Keeps the <see cref="Leftovers"/> of a success, and words its warning. This never fails.</summary>
+/// <summary>Keeps the <see cref="Leftovers"/> of an attempt, and words its warning. This never fails.</summary>
 internal static class LeftoverKeeper
 {
     /// <returns>The warning; empty if nothing was left.</returns>
@@ -42,6 +43,42 @@ internal static class LeftoverKeeper
 
         string[] Shown(IEnumerable<string> names) =>
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
+    }
+
+    /// <summary>Keeps what the jobs of a project had made when it failed, and adds to the failure how to get it.</summary>
+    internal static ActivityOutcome KeepWork(AttemptScope attempt, StagedAttempt staged, ActivityOutcome outcome)
+    {
+        if (outcome is not ActivityOutcome.Failed failed || !EngineProjects.IsProject(attempt.Spec)
+            || !LeftoverStore.Takes(attempt.Spec, attempt.Services.Options))
+        {
+            return outcome;
+        }
+
+        try
+        {
+            (LeftoverFinder finder, InputLayout inputs) = (new(attempt.Workspace), staged.Inputs.Layout);
+            (string Path, string Name)[] files =
+            [
+                .. finder.Find(path => inputs.IsInput(path) || inputs.IsMounted(path))
+                    .Select(file => (file.Path, Name: finder.NameOf(file.Path))).Where(file => RefPath.IsPlain(file.Name)),
+            ];
+            if (files.Length == 0)
+            {
+                return outcome;
+            }
+
+            attempt.Services.Staging.Leftovers.Keep(attempt.Order.Activity, attempt.Order.Attempt, files);
+            string fetch = Leftovers.FetchArguments(attempt.Order.Activity.Campaign.Text);
+            return failed with
+            {
+                Message = FailureMessage.AfterCause(failed.Message, $"; 'swarm {fetch}' fetches what it had made"),
+            };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The attempt's own failure is the one to report.
+            return outcome;
+        }
     }
 
     private static IEnumerable<(string Path, string Name)> Find(

@@ -64,7 +64,7 @@ internal sealed class InputPlacer(
         }
 
         IEnumerable<PlannedFile> all = plans.SelectMany(files => files);
-        InputLayout layout = InputLayout.Record(workspace, _mounts, all.Select(file => file.Target));
+        InputLayout layout = InputLayout.Record(workspace, _mounts, all.Select(file => file.Target), time.GetUtcNow());
         foreach (Item linked in items.Where(item => item.Way == InputForm.SymbolicLink))
         {
             watch.AddProtected(linked.File);

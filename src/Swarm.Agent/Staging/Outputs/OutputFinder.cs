@@ -23,6 +23,9 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
     private readonly ActivitySpec _spec = workspace.Order.Spec;
     private readonly TreeWalk _walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
 
+    private HashSet<string> Targets =>
+        field ??= EngineProjects.IsProject(_spec) ? new ProjectCopy(workspace).ReadTargets() : [];
+
     /// <summary>The files and empty folders, by their paths in the manifest.</summary>
     /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
     internal Dictionary<string, FoundFile> Find()
@@ -113,8 +116,8 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
         && place.WorkPath == workspace.OutputDir && RefPath.IsWithin(workspace.WorkingDir, place.WorkPath)
         && _spec.Plugin != "transfer" && !IsOwn(RefPath.Join(place.WorkPath, below));
 
-    // Whether the activity's program created it.
-    private bool IsOwn(string path) => !inputs.IsInput(path) && !FolderLinks.IsLink(path)
+    // Whether the activity's program created it, or its engine found it up to date.
+    private bool IsOwn(string path) => (!inputs.IsInput(path) || Targets.Contains(path)) && !FolderLinks.IsLink(path)
         && !inputs.Mounts.Any(mount => mount.Target == path)
         && !(path == workspace.PathOf(ActivityContext.ElementsFile) && s_mapOptions.Any(_spec.Options.ContainsKey));
 

@@ -20,7 +20,9 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
     internal IReadOnlyList<InputMount> Mounts => mounts;
 
     /// <summary>Records the input files that have been placed, by their paths from the working directory.</summary>
-    internal static InputLayout Record(Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths)
+    /// <remarks>The files of a project first get their times back.</remarks>
+    internal static InputLayout Record(
+        Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths, DateTimeOffset now)
     {
         HashSet<string> inputs = new(paths, StringComparer.Ordinal);
         ActivitySpec spec = workspace.Order.Spec;
@@ -35,6 +37,7 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
 
         if (EngineProjects.IsProject(spec))
         {
+            new ProjectCopy(workspace).RestoreTimes(inputs, now);
             File.WriteAllBytes(
                 Path.Combine(workspace.Root, VersionsFile),
                 JsonSerializer.SerializeToUtf8Bytes(

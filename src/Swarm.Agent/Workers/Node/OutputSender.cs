@@ -147,6 +147,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
         : FileCalls.RealPath(path) is not { } real ? null
         : workspace.WorkFolders.Any(top => RefPath.IsWithin(real, top))
             ? GetObstacle(real, FileCalls.Stat(real, follow: false) ?? default)
+        : EngineProjects.IsProject(Spec) ? null
         : "is a link that leads out; copy the file instead";
 
     private string NameOf(string path) => path[(workspace.Root.Length + 1)..];
@@ -181,10 +182,13 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
 
     private Func<string, bool> Wanted(Collect order, (string Path, FileStat Facts)[] found)
     {
-        // The next attempt of a map continues with all that the finished elements have left.
-        if (order is { IsLast: true, HasSucceeded: false } && PluginTraits.ResumesElements(Spec))
+        // The next attempt of a map continues with all that the finished elements have left, and the agent keeps what
+        // the jobs of a project have made.
+        if (order is { IsLast: true, HasSucceeded: false }
+            && (PluginTraits.ResumesElements(Spec) || EngineProjects.IsProject(Spec)))
         {
-            return _ => true;
+            return path => !EngineProjects.IsProject(Spec)
+                || Path.GetRelativePath(workspace.WorkingDir, path) is not ['.', not '.', ..];
         }
 
         IEnumerable<string> named = order.HasSucceeded
@@ -192,6 +196,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
                 place => new[] { place.WorkPath, Path.Combine(workspace.OutputDir, place.Ref.BaseName) })
             : (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below));
         HashSet<string> tops = [.. named, .. order.IsLast ? StepLogs.NamesOf(Spec).Select(workspace.PathOf) : []];
+        tops.Add(workspace.PathOf(EngineProjects.SummaryFile));
         OutputGlob[] globs = order.HasSucceeded ? [.. Spec.OutputPatterns.Select(one => new OutputGlob(one.Glob))] : [];
 
         // A link may be an output, or lie on the way to one.

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Graph;
@@ -56,9 +57,7 @@ internal static class CallWarnings
         }
     }
 
-    // Programs and the system's files are meant to be the host's own.
-    private static bool IsDataFile(string text) => text.Split('/') is ["", var top, ..]
-        && top is not ("bin" or "sbin" or "usr" or "etc" or "dev" or "proc" or "sys") && File.Exists(text);
+    private static bool IsDataFile(string text) => OutsidePaths.MayBeData(text) && File.Exists(text);
 
     private static bool IsOnlyHere(string variable, Activity call) =>
         Environment.GetEnvironmentVariable(variable) is not null && !call.Draft.Environment.ContainsKey(variable)

@@ -1,5 +1,6 @@
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 using Xunit;
 using static Swarm.UnitTests.Sdk.Pipelines.PipelineFolder;
 
@@ -18,6 +19,7 @@ public sealed class ProjectTests : IDisposable
         Array.ForEach(
             ["p/Snakefile", "p/.git/config", "p/data/a", "p/data/b", "p/config/.env", "p/config/c.yaml", "far/x"],
             path => _folder.Write(path));
+        Array.ForEach(["p/.snakemake/metadata/record", "p/.snakemake/locks/lock"], path => _folder.Write(path));
         File.CreateSymbolicLink(_folder.PathOf("p/broken"), "nothing");
         File.CreateSymbolicLink(_folder.PathOf("p/config/up"), "..");
         File.CreateSymbolicLink(_folder.PathOf("p/linked"), "../far");
@@ -28,8 +30,13 @@ public sealed class ProjectTests : IDisposable
 
         ActivitySpec flow = Assert.Single(graph.Activities);
         Assert.Equal(["all", "--config", "n=1"], flow.Arguments);
-        Assert.Equal(["Snakefile", "config/c.yaml", "data", "linked"], flow.Inputs.Select(input => input.Name));
-        Assert.Equal(["Snakefile", "c.yaml", "a", "b", "x"], graph.Files.Select(file => RefPath.BaseName(file.Path)));
+        Assert.Equal(
+            ["Snakefile", "config/c.yaml", "data", "linked", ".snakemake/metadata", ".swarm-times"],
+            flow.Inputs.Select(input => input.Name));
+        Assert.Equal(
+            ["Snakefile", "a", "b", "c.yaml", "record", "x"],
+            graph.Files.Select(file => RefPath.BaseName(file.Path)).Where(name => name[0] != '.')
+                .Order(StringComparer.Ordinal));
         Assert.Equal([new SavedOutput("", "flow")], flow.Results);
     }
 
@@ -44,6 +51,26 @@ public sealed class ProjectTests : IDisposable
 
         Assert.Equal(["main.cwl"], flow.Inputs.Select(input => input.Name));
         Assert.Equal([new SavedOutput("", "maps")], flow.Results);
+    }
+
+    [Theory]
+    [InlineData("reads: FAR/x", "FAR/x")]
+    [InlineData("reads: \"FAR/{sample}.fq\"", "FAR/")]
+    [InlineData("location: file://FAR/x", "FAR/x")]
+    [InlineData("reads: [../far/x]", "../far/x")]
+    [InlineData("reads: ../Snakefile", null)]
+    [InlineData("reads: FAR/absent", null)]
+    [InlineData("url: https://example.orgFAR/x", null)]
+    [InlineData("shell: /bin/sh > /dev/null", null)]
+    public void Data_outside_the_project_is_found(string setting, string? path)
+    {
+        Array.ForEach(["p/Snakefile", "far/x"], name => _folder.Write(name));
+        string far = _folder.PathOf("far");
+        _folder.Write("p/config/c.yaml", setting.Replace("FAR", far));
+
+        (string File, string Path)? found = OutsidePaths.FindIn(_folder.PathOf("p"), ["Snakefile", "config/c.yaml"]);
+
+        Assert.Equal(path?.Replace("FAR", far), found?.Path);
     }
 
     [Theory]
