@@ -34,7 +34,7 @@ internal sealed partial class DataSetFinder(
     internal string Folder => folder;
 
     /// <summary>Whether changes in subfolders matter.</summary>
-    internal bool IsRecursive => _takesFolders || terms.Pattern == "**" || terms.Pattern.Contains('/');
+    internal bool IsRecursive => terms.WatchesSubfolders;
 
     // A word or a number, as in ".env.sample", is unlikely to be random.
     [GeneratedRegex(@"^\..+\.(?![a-z]{6}|[0-9]{6})[A-Za-z0-9]{6}$")]

@@ -70,6 +70,11 @@ internal sealed class FolderWatcher(
             _pending ??= new PendingSets(trigger.Terms, _finder, fired, time);
             _pending.Rights = rights;
             _pending.Refresh(changes, cancellationToken);
+            if (rights?.MayList(RefPath.Join(folder!, "file"), folder!) == false)
+            {
+                Problem = $"the mode of '{trigger.Terms.Folder}' or of a folder above it hides the operator's files "
+                    + $"from {trigger.Owner}; ask an operator to run 'chmod o+rx' on it";
+            }
         }
 
         Report(trigger.Terms);

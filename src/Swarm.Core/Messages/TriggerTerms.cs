@@ -28,6 +28,9 @@ public sealed record TriggerTerms(string Name, long ExpiresMicros, int Concurren
     /// <summary>Which files form a data set; null if each file stands alone.</summary>
     public DataSetTerms? Sets { get; init; }
 
+    /// <summary>Whether files in the folder's subfolders can fire it.</summary>
+    public bool WatchesSubfolders => Sets is { AreFolders: true } || Pattern == "**" || Pattern.Contains('/');
+
     /// <summary>The most files or data sets in one firing; 0 for a schedule.</summary>
     public int BatchSize { get; init; }
 

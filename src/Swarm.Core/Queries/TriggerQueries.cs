@@ -16,9 +16,11 @@ public sealed class TriggerQueries
     /// <summary>All triggers, in order of their names.</summary>
     public IEnumerable<TriggerRecord> All => _state.Triggers.All;
 
-    /// <summary>The folders that the triggers of all but one user watch.</summary>
-    public IEnumerable<DataRef.At> FoldersOfOthers(CampaignOwner user) =>
-        All.Where(trigger => trigger.Owner.Name != user.Name).Select(one => one.Terms.Folder).OfType<DataRef.At>();
+    /// <summary>The triggers of all but one user that watch a folder, with that folder.</summary>
+    public IEnumerable<(TriggerRecord Trigger, DataRef.At Folder)> WatchesOfOthers(CampaignOwner user) =>
+        from trigger in All
+        where trigger.Terms.Folder is not null && trigger.Owner.Name != user.Name
+        select (trigger, trigger.Terms.Folder!);
 
     /// <summary>The trigger of this name, or null.</summary>
     public TriggerRecord? Find(string name) => _state.Triggers.Find(name);

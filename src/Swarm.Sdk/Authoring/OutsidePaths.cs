@@ -12,7 +12,7 @@ internal static partial class OutsidePaths
     private static readonly string[] s_endings =
         ["nakefile", ".smk", ".cwl", ".yaml", ".yml", ".json", ".tsv", ".csv"];
 
-    /// <summary>Whether an absolute path may be the user's. Programs and the system's files are the host's own.</summary>
+    /// <summary>Whether an absolute path may be data. Programs and the system's files are the host's own.</summary>
     internal static bool MayBeData(string text) => text.Split('/') is ["", var top, ..]
         && top is not ("bin" or "sbin" or "usr" or "etc" or "dev" or "proc" or "sys");
 

@@ -25,14 +25,16 @@ public sealed class ColleagueTests
             facility["ann"].RunAsync(["campaign", "run", .. Job($"echo {text}", saveTo: $"store://{folder}")]);
 
         CommandResult replacing = await SaveAsync("cleaned", "runs/1");
-        (await SaveAsync("cleaned", "incoming/deep")).AssertRefused(ExitCode.NotAllowed, "watches 'store://incoming'");
+        (await SaveAsync("cleaned", "incoming")).AssertRefused(ExitCode.NotAllowed, "watches 'store://incoming'");
         CommandResult feeding = await SaveAsync("cleaned", "alias/deep");
+        Directory.CreateDirectory($"{facility.Root}/incoming/unwatched");
+        (await SaveAsync("first", "incoming/unwatched")).AssertSuccess();
         (await SaveAsync("first", "runs/1/ann")).AssertSuccess();
         (await SaveAsync("second", "runs/1/ann")).AssertSuccess();
 
         Assert.Equal((ExitCode.Failed, ExitCode.Failed), (replacing.ExitCode, feeding.ExitCode));
         Assert.Contains("'runs/1/out' exists, and user ann may replace only", replacing.Output + replacing.Error);
-        Assert.Contains("another user's trigger watches 'incoming'", feeding.Output + feeding.Error);
+        Assert.Matches(@"a trigger of \S+ watches 'incoming'", feeding.Output + feeding.Error);
         Assert.Equal("the only copy", File.ReadAllText($"{facility.Root}/runs/1/out"));
         Assert.Equal("second\n", File.ReadAllText($"{facility.Root}/runs/1/ann/out"));
         Assert.False(Path.Exists($"{facility.Root}/incoming/deep"));

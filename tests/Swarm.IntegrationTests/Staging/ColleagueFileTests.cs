@@ -28,6 +28,7 @@ public sealed class ColleagueFileTests : IAsyncLifetime
             SetMode(path, "444");
         }
 
+        SetMode("", "755");
         SetMode("closed", "750");
         SetMode("unlisted", "711");
         SetMode("mixed/private", "640");
@@ -119,6 +120,28 @@ public sealed class ColleagueFileTests : IAsyncLifetime
         Assert.Equal(
             ["open/x", "mixed/x", "closed/secret-name", "open/x"],
             "open/x mixed/x link bobs/x".Split(' ').Select(_holder.Read));
+    }
+
+    [Fact]
+    public async Task A_colleagues_file_stays_closed_to_another_when_the_operator_moves_it()
+    {
+        await _holder.Succeed(Copy(s_bob, "alpha://open/x", "alpha://results/bob"));
+        Directory.Move(Path.Combine(_holder.Root, "results"), Path.Combine(_holder.Root, "moved"));
+        SetMode("moved", "755");
+        SetMode("moved/bob", "755");
+
+        Assert.Equal(ErrorCode.NotAllowed, (await _holder.Fail(Copy(s_ann, "alpha://moved/bob/x", "got"))).Code);
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "got"));
+    }
+
+    [Fact]
+    public async Task A_closed_root_leaves_a_colleague_only_their_own_files()
+    {
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "alpha://anns"));
+        SetMode("", "700");
+
+        Assert.Contains("the agent's root", (await _holder.Fail(Copy(s_ann, "alpha://open/x", "got"))).Message);
+        await _holder.Succeed(Copy(s_ann, "alpha://anns", "got"));
     }
 
     [Fact]

@@ -45,7 +45,7 @@ internal static class LeftoverKeeper
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
     }
 
-    /// <summary>Keeps what the jobs of a project had made when it failed, and adds to the failure how to get it.</summary>
+    /// <summary>Keeps what a failed project had made, and adds to the failure how to get it.</summary>
     internal static ActivityOutcome KeepWork(AttemptScope attempt, StagedAttempt staged, ActivityOutcome outcome)
     {
         if (outcome is not ActivityOutcome.Failed failed || !EngineProjects.IsProject(attempt.Spec)
@@ -60,7 +60,8 @@ internal static class LeftoverKeeper
             (string Path, string Name)[] files =
             [
                 .. finder.Find(path => inputs.IsInput(path) || inputs.IsMounted(path))
-                    .Select(file => (file.Path, Name: finder.NameOf(file.Path))).Where(file => RefPath.IsPlain(file.Name)),
+                    .Select(file => (file.Path, Name: finder.NameOf(file.Path)))
+                    .Where(file => RefPath.IsPlain(file.Name)),
             ];
             if (files.Length == 0)
             {

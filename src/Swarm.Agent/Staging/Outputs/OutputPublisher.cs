@@ -90,7 +90,9 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         {
             FileRights? confined =
                 await rights.RequireAsync(order, items.Select(item => item.Target), cancellationToken);
-            foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
+            foreach (IGrouping<string, PublishItem> output in items
+                .Select(item => PublicationRights.Protect(item, order))
+                .GroupBy(item => item.Place, StringComparer.Ordinal))
             {
                 current = output.Key;
                 prepared.Add(Locate(output, folders, publication));

@@ -26,9 +26,13 @@ internal sealed class FileAccessRules(
         }
 
         await earlier.RecordAsync(cancellationToken);
-        string[] watched = !reader.IsRunning ? [] : await reader.QueryAsync(
-            (core, _) => core.Queries.Triggers.FoldersOfOthers(user).Where(folder => folder.Place.Agent == self.Text)
-                .Select(folder => folder.IsAbsolute ? "/" + folder.Path : folder.Path).ToArray(),
+        WatchedFolder[] watched = !reader.IsRunning ? [] : await reader.QueryAsync(
+            (core, _) => core.Queries.Triggers.WatchesOfOthers(user).Where(one => one.Folder.Place.Agent == self.Text)
+                .Select(one => new WatchedFolder(
+                    one.Folder.IsAbsolute ? "/" + one.Folder.Path : one.Folder.Path,
+                    one.Trigger.Terms.WatchesSubfolders,
+                    one.Trigger.Owner.Name))
+                .ToArray(),
             cancellationToken);
 
         // The core authorises the campaigns' folders by their owners.
@@ -37,7 +41,7 @@ internal sealed class FileAccessRules(
             owners,
             [.. options.AllowedFileRoots.Select(Path.GetFullPath).Prepend(root).Select(guard.Resolve)],
             [.. guard.NamedFoldersOf(user), guard.Resolve(RefPath.Campaigns)],
-            [.. watched.Select(guard.Resolve)]);
+            [.. watched.Select(one => one with { Path = guard.Resolve(one.Path) })]);
     }
 
     /// <summary>What a user may read at and below a real path.</summary>

@@ -10,12 +10,12 @@ namespace Swarm.Agent.Storage.Ownership;
 /// <param name="user">The user.</param>
 /// <param name="owners">Who published each file.</param>
 /// <param name="roots">
-/// The real paths of the agent's root, first, and of the other folders that it serves. Their own modes do not count.
+/// The real paths of the agent's root, first, and of the other folders that it serves. No mode above them counts.
 /// </param>
 /// <param name="opened">The real paths of the folders in which other rules decide.</param>
-/// <param name="watched">The real paths of the folders that other users' triggers watch.</param>
+/// <param name="watched">The folders, by their real paths, that other users' triggers watch.</param>
 internal sealed class FileRights(
-    CampaignOwner user, FileOwners owners, string[] roots, string[] opened, string[] watched)
+    CampaignOwner user, FileOwners owners, string[] roots, string[] opened, WatchedFolder[] watched)
 {
     private const int OthersRead = 0x4;
     private const int OthersSearch = 0x1;
@@ -23,9 +23,9 @@ internal sealed class FileRights(
     private readonly Dictionary<string, int> _modes = new(StringComparer.Ordinal);
 
     /// <summary>The refusal of a destination in a folder that another user watches.</summary>
-    internal static SwarmException Watched(CampaignOwner user, string path, string folder) => Refusal(
+    internal static SwarmException Watched(CampaignOwner user, string path, string watcher, string folder) => Refusal(
         user,
-        $"nothing can be added at '{path}', because another user's trigger watches '{folder}'",
+        $"nothing can be added at '{path}', because a trigger of {watcher} watches '{folder}'",
         "publish elsewhere, or ask an operator to");
 
     /// <summary>The user's own files at and below a real path, and those of the operator.</summary>
@@ -84,9 +84,9 @@ internal sealed class FileRights(
             return;
         }
 
-        if (Array.Find(watched, folder => RefPath.IsWithin(path, folder)) is { } folder)
+        if (Array.Find(watched, folder => folder.IsChangedBy(path)) is { } folder)
         {
-            throw Watched(user, Shown(path), Shown(folder));
+            throw Watched(user, Shown(path), folder.Owner, Shown(folder.Path));
         }
 
         if (FileCalls.Stat(path, follow: false) is { IsFolder: false } there
@@ -104,22 +104,21 @@ internal sealed class FileRights(
     {
         if (closed is not null)
         {
+            (string what, string command) =
+                closed == roots[0] ? ("the agent's root", "chmod o+rx") : ($"'{Shown(closed)}'", "chmod -R o+rX");
             throw Refusal(
-                $"{user} may not read '{Shown(closed)}', whose mode closes it to others",
-                "ask an operator to run 'chmod -R o+rX' on it, or to");
+                $"{user} may not read {what}, whose mode closes it to others",
+                $"ask an operator to run '{command}' on it, or to");
         }
     }
 
-    private string? ClosedItself(FoundFile file) => (file.Stat.Mode & OthersRead) == 0 && !roots.Contains(file.Path)
-        ? file.Path : null;
+    private static string? ClosedItself(FoundFile file) => (file.Stat.Mode & OthersRead) == 0 ? file.Path : null;
 
     // The highest folder above a path that others may not enter, or may not list if it is part of the listing.
     private string? ClosedAbove(string path, string start)
     {
         string? closed = null;
-        for (string? folder = Path.GetDirectoryName(path);
-            folder is not null && !roots.Contains(path) && !roots.Contains(folder);
-            folder = Path.GetDirectoryName(folder))
+        for (string at = path; !roots.Contains(at) && Path.GetDirectoryName(at) is { } folder; at = folder)
         {
             int needed = RefPath.IsWithin(folder, start) ? OthersRead | OthersSearch : OthersSearch;
             if (!_modes.TryGetValue(folder, out int mode))
@@ -139,5 +138,8 @@ internal sealed class FileRights(
     private SwarmException Refusal(string why, string remedy) => Refusal(user, why, remedy);
 
     private static SwarmException Refusal(CampaignOwner user, string why, string remedy) =>
-        new(ErrorCode.NotAllowed, $"{why}; {remedy} add the folder to 'data' in an 'allow' rule for {user.Name}");
+        new(
+            ErrorCode.NotAllowed,
+            $"{why}; {remedy} add a further 'allow' rule with the folder as 'data', which lets {user.Name} read and "
+            + "replace every file in it");
 }

@@ -25,5 +25,5 @@ internal sealed record ReadableFiles(IReadOnlyList<FoundFile> Files, int Omitted
     /// <summary>Says that a folder lacks some files, as a clause.</summary>
     internal static string DescribeOmitted(DataRef folder, int count) =>
         $"'{Printable.Of(folder.Redacted, 200)}' is read without {(count == 1 ? "a file" : $"{count} files")} of "
-        + "other users; an operator can share the folder with 'data' in an 'allow' rule";
+        + "other users; an operator can share the folder to read and write, with 'data' in a further 'allow' rule";
 }

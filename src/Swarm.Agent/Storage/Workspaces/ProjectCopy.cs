@@ -3,7 +3,7 @@ using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Workspaces;
 
-/// <summary>The copy of an engine's project in a workspace, in which the engine should decide as it does by hand.</summary>
+/// <summary>The copy of a project in a workspace, in which its engine should decide as it does by hand.</summary>
 internal sealed class ProjectCopy(Workspace workspace)
 {
     private const int MaxListBytes = 64 << 20;
@@ -12,7 +12,7 @@ internal sealed class ProjectCopy(Workspace workspace)
 
     private static readonly EnumerationOptions s_all = new() { AttributesToSkip = 0 };
 
-    /// <summary>Gives the private copies among the inputs, and their folders, the times that the originals had.</summary>
+    /// <summary>Gives the private copies among the inputs, and their folders, the times of the originals.</summary>
     internal void RestoreTimes(IReadOnlySet<string> inputs, DateTimeOffset now)
     {
         Dictionary<string, long> times = ReadTimes();
@@ -30,7 +30,7 @@ internal sealed class ProjectCopy(Workspace workspace)
         }
     }
 
-    /// <summary>The project's own files that are outputs of this run's rules, whether or not those had to run.</summary>
+    /// <summary>The project's files that are outputs of this run's rules, whether or not those had to run.</summary>
     internal HashSet<string> ReadTargets()
     {
         HashSet<string> listed = [.. ReadLines(EngineProjects.SummaryFile).Select(line => line.Split('\t')[0])];
@@ -38,7 +38,7 @@ internal sealed class ProjectCopy(Workspace workspace)
             : [.. ReadTimes().Keys.Where(name => WithParents(name).Any(listed.Contains)).Select(workspace.PathOf)];
     }
 
-    /// <summary>Removes the links that cannot be results, because they are broken or lead out of the workspace.</summary>
+    /// <summary>Removes the links that cannot be results, because they are broken or lead out.</summary>
     /// <returns>A warning that names them; empty if there are none.</returns>
     internal string RemoveStrayLinks(InputLayout inputs)
     {
@@ -46,7 +46,8 @@ internal sealed class ProjectCopy(Workspace workspace)
         string[] stray =
         [
             .. LinksIn(workspace.WorkingDir).Where(link => !inputs.IsInput(link) && !FolderLinks.IsLink(link)
-                && !(FileCalls.RealPath(link) is { } real && RefPath.IsWithin(real, root))).Order(StringComparer.Ordinal),
+                && !(FileCalls.RealPath(link) is { } real && RefPath.IsWithin(real, root)))
+                .Order(StringComparer.Ordinal),
         ];
         Array.ForEach(stray, link => FileCalls.TryDelete(link));
         IEnumerable<string> names = stray.Take(MaxNamed)
