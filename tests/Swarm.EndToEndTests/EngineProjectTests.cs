@@ -16,6 +16,7 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             shell: "ln -s {input} inside; ln -s /etc/passwd outside; ln -s nothing broken"
         rule fails:
             input: "first.txt"
+            output: "never.txt"
             log: "fails.log"
             shell: "echo why > {log}; echo no such sample >&2; exit 3"
         """;
@@ -222,7 +223,7 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         Assert.Contains("lead out of the project: 'broken', 'outside'.", result.Output);
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Matches("no such sample\\s+Error in rule fails:\\s+log: fails.log", result.Output);
+        Assert.Matches(@"no such sample\s+Error in rule fails:\s+output: never.txt\s+log: fails.log", result.Output);
         (await swarm.RunAsync("data", "get", "last", "left", "--leftovers")).AssertSuccess();
         Assert.Equal(new() { ["first.txt"] = "1\n", ["fails.log"] = "why\n" }, FilesIn(home.File("left/fails")));
     }
