@@ -44,7 +44,7 @@ internal static class SnakemakeCommand
     {
         string[] lines = errors.Split('\n');
         int at = Array.FindLastIndex(lines, line => line.StartsWith("Error in rule ", StringComparison.Ordinal));
-        if (at < 0 || lines[at..].Contains("RuleException:"))
+        if (at < 0 || lines.Skip(at).Contains("RuleException:"))
         {
             return errors;
         }
