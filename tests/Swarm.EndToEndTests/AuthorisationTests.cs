@@ -122,7 +122,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         }
 
         Directory.Delete(Path.Combine(_swarm["b"].StateFolder, "data/.swarm/leftovers"), recursive: true);
-        (await AsAsync("ann", fetch)).AssertRefused(NotFound, "leftovers of 'one' are missing: agent b has deleted");
+        (await AsAsync("ann", fetch)).AssertRefused(NotFound, "leftovers of 'one' are missing: agent b has none");
     }
 
     [RequiresTool("nats-server")]

@@ -349,7 +349,7 @@ public sealed class FolderWatcherTests : IDisposable
         Begin(TriggerSamples.Folder with { Pattern = "**/*" });
         Look(0);
         Write("open", "private", "bobs", "closed/hidden", "closed/anns");
-        Bash("chmod 755 .; chmod 644 open bobs closed/*; chmod 600 private; chmod 700 closed");
+        Bash("chmod 755 . ..; chmod 644 open bobs closed/*; chmod 600 private; chmod 700 closed");
         foreach ((string name, string user) in new[] { ("bobs", "bob"), ("closed/anns", "ann") })
         {
             string path = Path.Combine(Folder, name);
@@ -362,6 +362,11 @@ public sealed class FolderWatcherTests : IDisposable
 
         Bash("chmod o+r private");
         Assert.Equal(["private"], Fire());
+        Assert.Null(_watcher.Problem);
+
+        Bash("chmod 700 .");
+        Assert.Empty(Fire());
+        Assert.Contains("hides the operator's files from user ann", _watcher.Problem);
     }
 
     [Theory]
