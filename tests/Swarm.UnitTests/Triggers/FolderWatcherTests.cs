@@ -366,7 +366,7 @@ public sealed class FolderWatcherTests : IDisposable
 
         Bash("chmod 700 .");
         Assert.Empty(Fire());
-        Assert.Contains("hides the operator's files from user ann", _watcher.Problem);
+        Assert.Contains($"hides the operator's files from {_trigger.Owner}", _watcher.Problem);
     }
 
     [Theory]
