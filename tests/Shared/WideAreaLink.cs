@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Swarm.Agent.Peers.Relay;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Tests;
@@ -71,7 +71,7 @@ internal sealed class WideAreaLink : IAsyncDisposable
         CancellationToken open = _open.Token;
         await callee.ConnectAsync(IPAddress.Loopback, Port, open);
         await using NetworkStream far = new(callee);
-        await RelayClient.SpliceAsync(token => CopyAsync(near, far, token), token => CopyAsync(far, near, token), open);
+        await Splice.RaceAsync(token => CopyAsync(near, far, token), token => CopyAsync(far, near, token), open);
     }
 
     private async Task CopyAsync(NetworkStream from, NetworkStream to, CancellationToken cancellationToken)

@@ -32,7 +32,6 @@ internal sealed class EnrolmentTunnel(
 
     // The issuer sends its trust list three times.
     private const int MaxReplyBytes = 4 << 20;
-    private const int BufferBytes = 16 << 10;
 
     private static readonly TimeSpan s_lifetime = TimeSpan.FromSeconds(30);
 
@@ -88,19 +87,18 @@ internal sealed class EnrolmentTunnel(
     {
         ConnectionAuthState.In(connection.Items)?.HasRequests = true;
         using CancellationTokenSource over = new(s_lifetime, time);
-        Stream input = connection.Transport.Input.AsStream(leaveOpen: true);
-        Stream output = connection.Transport.Output.AsStream(leaveOpen: true);
+        await using AcceptedStream caller = new(connection, usesPipes: true);
         try
         {
             byte[] request = new byte[Digest.SizeBytes + 1];
-            await input.ReadExactlyAsync(request, over.Token);
+            await caller.ReadExactlyAsync(request, over.Token);
             Digest name = new(request.AsSpan(..^1));
             KnownPeer[] found = [.. others().Where(member => NameOf(member.Endpoint) == name).Skip(request[^1])];
             Answer? refusal = !options.Forward ? Answer.Off
-                : found is [var target, ..] ? await ForwardAsync(target, input, output, over) : Answer.Unknown;
+                : found is [var target, ..] ? await ForwardAsync(target, caller, over.Token) : Answer.Unknown;
             if (refusal is { } answer)
             {
-                await output.WriteAsync(new[] { (byte)answer }, over.Token);
+                await caller.WriteAsync(new[] { (byte)answer }, over.Token);
             }
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
@@ -124,18 +122,8 @@ internal sealed class EnrolmentTunnel(
         _ => new(ErrorCode.PeerUnreachable, $"that member cannot reach the issuer at {endpoint}: start the issuer"),
     };
 
-    private static async Task CopyAsync(Stream from, Stream to, int maxBytes, CancellationToken cancellationToken)
-    {
-        byte[] buffer = new byte[BufferBytes];
-        while (await from.ReadAsync(buffer, cancellationToken) is > 0 and int count && (maxBytes -= count) >= 0)
-        {
-            await to.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
-        }
-    }
-
     // Returns why it has not forwarded the connection.
-    private async Task<Answer?> ForwardAsync(
-        KnownPeer target, Stream input, Stream output, CancellationTokenSource over)
+    private async Task<Answer?> ForwardAsync(KnownPeer target, Stream caller, CancellationToken cancellationToken)
     {
         try
         {
@@ -144,13 +132,9 @@ internal sealed class EnrolmentTunnel(
                 return Answer.Busy;
             }
 
-            await using Stream member = await open(target, over.Token);
-            await output.WriteAsync(new[] { (byte)Answer.Open }, over.Token);
-            Task there = CopyAsync(input, member, MaxRequestBytes, over.Token);
-            Task back = CopyAsync(member, output, MaxReplyBytes, over.Token);
-            await Task.WhenAny(there, back);
-            await over.CancelAsync();
-            await Task.WhenAll(there, back).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await using Stream member = await open(target, cancellationToken);
+            await caller.WriteAsync(new[] { (byte)Answer.Open }, cancellationToken);
+            await Splice.RunLimitedAsync(caller, MaxRequestBytes, member, MaxReplyBytes, cancellationToken);
             return null;
         }
         catch (Exception down) when (down is SocketException or IOException or SwarmException)

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
@@ -49,17 +50,6 @@ internal sealed class RelayClient : IAsyncDisposable
 
     /// <summary>The byte that the relay sends when a caller connects. All later bytes are the caller's.</summary>
     internal static ReadOnlyMemory<byte> ConnectSignal { get; } = new([1]);
-
-    /// <summary>Copies in both directions until one side closes.</summary>
-    internal static async Task SpliceAsync(
-        Func<CancellationToken, Task> there, Func<CancellationToken, Task> back, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] both = [there(over.Token), back(over.Token)];
-        await Task.WhenAny(both);
-        await over.CancelAsync();
-        await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
 
     /// <summary>Closes all tunnels.</summary>
     public async ValueTask DisposeAsync()
@@ -130,8 +120,7 @@ internal sealed class RelayClient : IAsyncDisposable
         }
 
         await using NetworkStream ours = new(socket);
-        await SpliceAsync(
-            token => theirs.CopyToAsync(ours, token), token => ours.CopyToAsync(theirs, token), _stopping.Token);
+        await Splice.RunAsync(theirs, ours, null, _stopping.Token);
     }
 
     // Logs the 1st, 2nd, 4th, ... failure, so that a long outage does not fill the log.

@@ -1,10 +1,10 @@
-using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
@@ -26,7 +26,7 @@ internal sealed class RelayServer : IAsyncDisposable
     private readonly CallerAuthenticator _callers;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
-    private readonly Dictionary<AgentId, Channel<Tunnel>> _tunnels = [];
+    private readonly Dictionary<AgentId, Channel<AcceptedStream>> _tunnels = [];
     private readonly List<TcpListener> _ports = [];
     private readonly TaskSet _work = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -41,7 +41,7 @@ internal sealed class RelayServer : IAsyncDisposable
         _time = time;
         foreach (RelayedAgent one in agents)
         {
-            Channel<Tunnel> tunnels = Channel.CreateBounded<Tunnel>(MaxTunnels);
+            Channel<AcceptedStream> tunnels = Channel.CreateBounded<AcceptedStream>(MaxTunnels);
             _tunnels[one.Agent] = tunnels;
             TcpListener port =
                 listen.Equals(IPAddress.IPv6Any) ? TcpListener.Create(one.Port) : new(listen, one.Port);
@@ -77,18 +77,18 @@ internal sealed class RelayServer : IAsyncDisposable
         }
 
         AgentId agent = CallerAuthenticator.AgentOf(caller);
-        Tunnel tunnel = new(connection.Transport);
-        if (!_tunnels.TryGetValue(agent, out Channel<Tunnel>? tunnels))
+        if (!_tunnels.TryGetValue(agent, out Channel<AcceptedStream>? tunnels))
         {
             Log.NotRelayed(_log, agent, address);
             return;
         }
 
+        await using AcceptedStream tunnel = new(connection, usesPipes: true);
         if (tunnels.Writer.TryWrite(tunnel))
         {
-            using CancellationTokenRegistration closed = connection.ConnectionClosed.Register(tunnel.End);
-            using CancellationTokenRegistration stopping = _stopping.Token.Register(tunnel.End);
-            await tunnel.Ended;
+            using CancellationTokenRegistration closed = connection.ConnectionClosed.Register(tunnel.Dispose);
+            using CancellationTokenRegistration stopping = _stopping.Token.Register(tunnel.Dispose);
+            await tunnel.Released;
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class RelayServer : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task ListenAsync(TcpListener port, ChannelReader<Tunnel> tunnels)
+    private async Task ListenAsync(TcpListener port, ChannelReader<AcceptedStream> tunnels)
     {
         while (true)
         {
@@ -124,36 +124,23 @@ internal sealed class RelayServer : IAsyncDisposable
         }
     }
 
-    private async Task ForwardAsync(Socket socket, ChannelReader<Tunnel> tunnels)
+    private async Task ForwardAsync(Socket socket, ChannelReader<AcceptedStream> tunnels)
     {
         socket.NoDelay = true;
         await using NetworkStream caller = new(socket, ownsSocket: true);
         using CancellationTokenSource timeout = new(s_tunnelTimeout, _time);
         using CancellationTokenSource limit =
             CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-        Tunnel tunnel = await tunnels.ReadAsync(limit.Token);
-        while (tunnel.Ended.IsCompleted)
+        AcceptedStream tunnel = await tunnels.ReadAsync(limit.Token);
+        while (tunnel.Released.IsCompleted)
         {
             tunnel = await tunnels.ReadAsync(limit.Token);
         }
 
-        await tunnel.Transport.Output.WriteAsync(RelayClient.ConnectSignal, _stopping.Token);
-        await RelayClient.SpliceAsync(
-            token => tunnel.Transport.Input.CopyToAsync(caller, token),
-            token => caller.CopyToAsync(tunnel.Transport.Output, token),
-            _stopping.Token);
-        tunnel.End();
-    }
-
-    /// <summary>A connection that a relayed agent keeps open for the next caller.</summary>
-    private sealed class Tunnel(IDuplexPipe transport)
-    {
-        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        internal IDuplexPipe Transport => transport;
-
-        internal Task Ended => _ended.Task;
-
-        internal void End() => _ended.TrySetResult();
+        await using (tunnel)
+        {
+            await tunnel.WriteAsync(RelayClient.ConnectSignal, _stopping.Token);
+            await Splice.RunAsync(tunnel, caller, null, _stopping.Token);
+        }
     }
 }

@@ -20,10 +20,12 @@ internal sealed class AcceptedStream : DuplexStream
     private int _users = 1;
     private bool _isClosed;
 
-    internal AcceptedStream(ConnectionContext connection, bool isEmulated)
+    /// <param name="usesPipes">
+    /// Whether to go through the server's pipes, which carry the lab's latency but yield only 4 KiB at a time.
+    /// </param>
+    internal AcceptedStream(ConnectionContext connection, bool usesPipes)
     {
-        // The pipes carry the lab's latency, but yield only 4 KiB at a time.
-        Stream? secured = isEmulated ? null : connection.Features.Get<ISslStreamFeature>()?.SslStream;
+        Stream? secured = usesPipes ? null : connection.Features.Get<ISslStreamFeature>()?.SslStream;
         _input = secured ?? connection.Transport.Input.AsStream(leaveOpen: true);
         _output = secured ?? connection.Transport.Output.AsStream(leaveOpen: true);
         Socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;

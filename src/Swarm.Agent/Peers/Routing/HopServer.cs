@@ -46,7 +46,7 @@ internal sealed class HopServer(RouteTable routes) : IAsyncDisposable
             return;
         }
 
-        AcceptedStream stream = new(connection, _settings.IsEmulated);
+        AcceptedStream stream = new(connection, usesPipes: _settings.IsEmulated);
         try
         {
             await using CancellationTokenRegistration closing = connection.Features
