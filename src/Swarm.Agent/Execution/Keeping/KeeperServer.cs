@@ -14,7 +14,7 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Group> _groups = new(StringComparer.Ordinal);
-    private readonly Dictionary<long, Run> _calls = [];
+    private readonly Dictionary<long, KeyedProgram> _calls = [];
     private readonly TaskSet _tasks = new();
     private KeeperChannel? _agent;
     private bool _isTerminated;
@@ -122,8 +122,8 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
                 case KeeperMessage.Run:
                     start = OnRun(call, fields);
                     break;
-                case KeeperMessage.Cancel when _calls.TryGetValue(call, out Run? run):
-                    _tasks.Start(run.Stop.CancelAsync);
+                case KeeperMessage.Cancel when _calls.TryGetValue(call, out KeyedProgram? program):
+                    _tasks.Start(program.Stop.CancelAsync);
                     break;
                 case KeeperMessage.End when _groups.TryGetValue(fields.ReadString(), out Group? group):
                     End(group, call);
@@ -146,13 +146,13 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
         }
     }
 
-    // Returns the work of a new program.
+    // Returns the work that answers the call.
     private Func<Task>? OnRun(long call, BinaryReader fields)
     {
         string folder = fields.ReadString();
         if (fields.ReadBoolean())
         {
-            _groups[folder] = new Group(new ProgramGroup(runner, fields.ReadSettings()));
+            _groups[folder] = new Group(new ProgramGroup(runner, fields.ReadSettings()), runner.Time);
         }
 
         if (!_groups.TryGetValue(folder, out Group? group))
@@ -163,54 +163,34 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
 
         ProcessSpec process = group.SharePatterns(fields.ReadProgram());
         group.AloneSince = null;
-        foreach (string recorded in process.Forgets)
-        {
-            group.Runs.Remove(recorded);
-        }
 
-        string key = process.Key ?? Guid.NewGuid().ToString();
-        Run run = group.Runs.GetValueOrDefault(key) ?? new Run(new CancellationTokenSource());
-        (run.Call, _calls[call]) = (call, run);
-        ReplyIfEnded(group, run);
-        return group.Runs.TryAdd(key, run) ? () => RunAsync(group, run, process) : null;
+        // A probe gets a key too, so that the end of the group stops it.
+        KeyedProgram program = _calls[call] = group.Runs.GetOrAdd(
+            process.Key ?? Guid.NewGuid().ToString(), process.Forgets, stop => group.Programs.RunAsync(process, stop));
+        KeeperChannel caller = _agent!;
+        return () => RunAndReplyAsync(caller, call, group, program);
     }
 
-    private async Task RunAsync(Group group, Run run, ProcessSpec process)
+    private async Task RunAndReplyAsync(KeeperChannel caller, long call, Group group, KeyedProgram program)
     {
-        long start = runner.Time.GetTimestamp();
-        try
-        {
-            ProcessResult result = await group.Programs.RunAsync(process, run.Stop.Token);
-            run.Result = result with { RunTime = runner.Time.GetElapsedTime(start) };
-        }
-        catch (Exception failure)
-        {
-            // Whatever it is, it fails one attempt and not the programs of all others.
-            run.Failure = failure is OperationCanceledException
-                ? new SwarmException(ErrorCode.JobLost, "its program was stopped") : failure;
-        }
-
+        await program.RunOnceAsync();
         lock (_gate)
         {
-            run.EndedAt = runner.Time.GetTimestamp();
-            run.Ended.SetResult();
-            ReplyIfEnded(group, run);
-        }
+            // The agent's next process asks again, and numbers its calls anew.
+            if (_agent != caller)
+            {
+                return;
+            }
 
-        _agent?.Flush();
-    }
-
-    private void ReplyIfEnded(Group group, Run run)
-    {
-        if (run.Ended.Task.IsCompleted && _calls.GetValueOrDefault(run.Call) == run && _calls.Remove(run.Call))
-        {
-            TimeSpan age = runner.Time.GetElapsedTime(run.EndedAt);
-            _agent!.Post(KeeperMessage.Reply, run.Call, writer =>
+            _calls.Remove(call);
+            caller.Post(KeeperMessage.Reply, call, writer =>
             {
                 writer.WriteStatus(group.Programs.Status);
-                writer.WriteEnd(run.Result is { } result ? result with { Age = age } : null, run.Failure);
+                writer.WriteEnd(program.Result, program.Failure);
             });
         }
+
+        caller.Flush();
     }
 
     private void End(Group group, long call)
@@ -225,7 +205,8 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
         _tasks.Start(async () =>
         {
             group.Programs.Kill();
-            await Task.WhenAll(group.Runs.Values.Select(run => Task.WhenAll(run.Stop.CancelAsync(), run.Ended.Task)));
+            await Task.WhenAll(
+                group.Runs.All.Values.Select(run => Task.WhenAll(run.Stop.CancelAsync(), run.RunOnceAsync())));
             await group.Programs.DisposeAsync();
             ReplyGone(agent, call);
             agent?.Flush();
@@ -239,13 +220,13 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
             writer.WriteEnd(null, new SwarmException(ErrorCode.JobLost, "it was away too long, so its programs ended"));
         });
 
-    private sealed class Group(ProgramGroup programs)
+    private sealed class Group(ProgramGroup programs, TimeProvider time)
     {
         private IReadOnlyList<string> _patterns = [];
 
         internal ProgramGroup Programs => programs;
 
-        internal Dictionary<string, Run> Runs { get; } = new(StringComparer.Ordinal);
+        internal KeyedPrograms Runs { get; } = new(time);
 
         /// <summary>Since when no agent has followed it. One that only connects, and fails, does not count.</summary>
         internal long? AloneSince { get; set; }
@@ -256,20 +237,5 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
             _patterns = _patterns.SequenceEqual(process.FailurePatterns) ? _patterns : process.FailurePatterns;
             return process with { FailurePatterns = _patterns };
         }
-    }
-
-    private sealed class Run(CancellationTokenSource stop)
-    {
-        internal CancellationTokenSource Stop => stop;
-
-        internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        internal long Call { get; set; }
-
-        internal long EndedAt { get; set; }
-
-        internal ProcessResult? Result { get; set; }
-
-        internal Exception? Failure { get; set; }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Workers.Transport;
@@ -9,7 +10,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <summary>A worker's side of one call: it obeys and answers the agent's orders for an attempt.</summary>
 internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> pipe, CancellationTokenSource ending)
 {
-    private readonly ConcurrentDictionary<int, NodePrograms.Started> _running = [];
+    private readonly ConcurrentDictionary<int, KeyedProgram> _running = [];
     private readonly TaskSet _tasks = new();
 
     private NodePrograms Programs => attempt.Programs!;
@@ -128,10 +129,10 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
 
     private void Start(Order order)
     {
-        NodePrograms.Started program = _running[order.Id] = Programs.Start(order.Start, ending.Token);
+        KeyedProgram program = _running[order.Id] = Programs.GetOrAdd(order.Start, ending.Token);
         if (order.Start.Key.Length == 0)
         {
-            _tasks.Start(() => Task.WhenAny(program.Ended));
+            _tasks.Start(program.RunOnceAsync);
         }
 
         _tasks.Start(() => AnswerAsync(order.Id, async () =>

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
@@ -18,7 +19,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
 {
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, Started> _started = [];
+    private readonly KeyedPrograms _started = new(node.Runner.Time);
     private readonly CancellationTokenSource _ending = new();
     private LocalPrograms? _programs;
     private Dictionary<string, string> _inherited = [];
@@ -28,35 +29,23 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     /// <summary>The agent's path of the workspace.</summary>
     internal string AgentRoot { get; } = node.Agent.Run(workspace.Order.Activity, workspace.Order.Attempt);
 
-    private TimeProvider Time => node.Runner.Time;
-
     internal string Localize(string text) => text.Replace(AgentRoot, workspace.Root, StringComparison.Ordinal);
 
     /// <exception cref="SwarmException">The programs cannot run here.</exception>
-    internal Task EncloseAsync(Enclose order) => order.IsAdopted && _started.Count == 0
+    internal Task EncloseAsync(Enclose order) => order.IsAdopted && _started.All.Count == 0
         ? throw new SwarmException(ErrorCode.JobLost, "its agent restarted before the program began")
         : _enclosing ??= EncloseOnceAsync(order);
 
-    /// <summary>Starts a program, unless its key is known.</summary>
+    /// <summary>Returns the program of an order, which is new unless its key is known.</summary>
     /// <param name="callEnded">Ends a program without a key, which no later call could ask for.</param>
-    internal Started Start(Program order, CancellationToken callEnded)
-    {
-        Array.ForEach([.. order.Forgets], key => _started.Remove(key));
-        if (_started.TryGetValue(order.Key, out Started? known))
-        {
-            return known;
-        }
+    internal KeyedProgram GetOrAdd(Program order, CancellationToken callEnded) => _started.GetOrAdd(
+        order.Key, order.Forgets, stop => RunAsync(order, [stop, order.Key.Length > 0 ? default : callEnded]));
 
-        CancellationTokenSource stop = new();
-        bool isKept = order.Key.Length > 0;
-        Started started = new(RunToEndAsync(order, [stop.Token, isKept ? default : callEnded]), stop);
-        return isKept ? _started[order.Key] = started : started;
-    }
-
-    /// <summary>Forwards a program's logs until it has ended.</summary>
+    /// <summary>Starts a new program, and forwards its logs until it has ended.</summary>
     internal async Task<Exit> FollowAsync(
-        Program order, Started program, Func<Report, Task> send, CancellationToken cancellationToken)
+        Program order, KeyedProgram program, Func<Report, Task> send, CancellationToken cancellationToken)
     {
+        Task ended = program.RunOnceAsync();
         LogForwarder[] logs = node.Own is null || !(order.LogsOutput || order.LogsError) ? [] :
         [
             new(OutputLog, order.OutputOffset, content => send(new Report { OutputLog = content })),
@@ -64,12 +53,13 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         ];
         for (bool hasEnded = logs.Length == 0; !hasEnded;)
         {
-            await Signal.WaitAsync([program.Ended], s_logInterval, Time, cancellationToken);
-            hasEnded = program.Ended.IsCompleted;
+            await Signal.WaitAsync([ended], s_logInterval, node.Runner.Time, cancellationToken);
+            hasEnded = ended.IsCompleted;
             await Task.WhenAll(logs.Select(log => log.ForwardAsync()));
         }
 
-        return WithAge(await program.Ended.WaitAsync(cancellationToken));
+        await ended.WaitAsync(cancellationToken);
+        return ExitOf(program) ?? await Task.FromException<Exit>(program.Failure!);
     }
 
     /// <summary>Kills what is left of the programs.</summary>
@@ -80,12 +70,15 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     {
         Task<Collected> ending = EndAsync(hasSucceeded: true);
         await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (ending.IsCompletedSuccessfully && _started.Count > 0)
+        if (ending.IsCompletedSuccessfully && _started.All.Count > 0)
         {
             Exits exits = new() { End = await ending };
-            foreach ((string key, Started program) in _started.Where(one => one.Value.Ended.IsCompletedSuccessfully))
+            foreach ((string key, KeyedProgram program) in _started.All)
             {
-                exits.Programs[key] = WithAge(await program.Ended);
+                if (ExitOf(program) is { } exit)
+                {
+                    exits.Programs[key] = exit;
+                }
             }
 
             new ExitFile(workspace, run).Write(exits);
@@ -98,8 +91,13 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         _ending.Dispose();
     }
 
-    private Exit WithAge((Exit Exit, long EndedAt) ended) =>
-        new(ended.Exit) { AgeMicros = (long)Time.GetElapsedTime(ended.EndedAt).TotalMicroseconds };
+    // Null if its failure is one of the whole attempt.
+    private static Exit? ExitOf(KeyedProgram program) => program switch
+    {
+        { Result: { } result } => LinkCodec.Write(result),
+        { Failure: SwarmException { Code: ErrorCode.JobLost } lost } => new Exit { Interruption = lost.Message },
+        _ => null,
+    };
 
     private async Task EncloseOnceAsync(Enclose order)
     {
@@ -126,8 +124,11 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
 
     private async Task<Collected> EndOnceAsync(bool hasSucceeded)
     {
-        Task running = Task.WhenAll([_enclosing ?? Task.CompletedTask, .. _started.Values.Select(one => one.Ended)]);
-        await _ending.CancelAsync();
+        Task running = Task.WhenAll(
+        [
+            _ending.CancelAsync(), _enclosing ?? Task.CompletedTask,
+            .. _started.All.Values.Select(one => one.RunOnceAsync()),
+        ]);
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await using LocalPrograms? programs = _programs;
         return programs is null ? new Collected() : new Collected
@@ -153,34 +154,18 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         };
     }
 
-    private async Task<(Exit Exit, long EndedAt)> RunToEndAsync(Program order, CancellationToken[] stops)
+    private async ValueTask<ProcessResult> RunAsync(Program order, CancellationToken[] stops)
     {
         using CancellationTokenSource any =
             CancellationTokenSource.CreateLinkedTokenSource([node.Leaving, _ending.Token, .. stops]);
-        await Task.Yield();
-        Exit exit;
         try
         {
             any.Token.ThrowIfCancellationRequested();
-            long start = Time.GetTimestamp();
-            exit = LinkCodec.Write(await _programs!.RunAsync(ProcessOf(order), any.Token));
-            exit.RunMicros = (long)Time.GetElapsedTime(start).TotalMicroseconds;
+            return await _programs!.RunAsync(ProcessOf(order), any.Token);
         }
-        catch (SwarmException) when (_programs!.Interruption is { } why)
+        catch (OperationCanceledException) when (node.Leaving.IsCancellationRequested)
         {
-            exit = new Exit { Interruption = why };
+            throw new SwarmException(ErrorCode.JobLost, node.WhyLeaving());
         }
-        catch (OperationCanceledException)
-        {
-            exit = new Exit
-            {
-                Interruption = node.Leaving.IsCancellationRequested ? node.WhyLeaving() : "its program was stopped",
-            };
-        }
-
-        return (exit, Time.GetTimestamp());
     }
-
-    /// <summary>A program that runs or has ended.</summary>
-    internal sealed record Started(Task<(Exit Exit, long EndedAt)> Ended, CancellationTokenSource Stop);
 }

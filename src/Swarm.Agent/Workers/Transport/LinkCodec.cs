@@ -169,6 +169,8 @@ internal static class LinkCodec
         Usage = ModelCodec.Encode(result.Usage),
         IsOutputCut = result.IsOutputCut,
         FailureMatch = result.FailureMatch ?? "",
+        RunMicros = (long)result.RunTime.TotalMicroseconds,
+        AgeMicros = (long)result.Age.TotalMicroseconds,
     };
 
     /// <exception cref="FormatException">A figure is out of range.</exception>
