@@ -39,18 +39,9 @@ internal sealed class PilotService(
             return Task.CompletedTask;
         }
 
-        if (plugins.Find(by) is not IPilotHost host)
-        {
-            throw Refused($"'{Printable.Of(by, 60)}' is not a batch system that this agent offers; write slurm, lsf, "
-                + "pbs, flux or htcondor, and list it in 'plugins'");
-        }
-
         PilotLaunchFiles launchFiles = new(options, folders.Pilots, facts.Endpoint, time);
-        if (host.CheckPilot(new PilotOrder("pilot", folders.Pilots, launchFiles.JobSpec())) is { Count: > 0 } problems)
-        {
-            throw Refused(string.Join("; ", problems));
-        }
-
+        IPilotHost host = BatchOrders.RequireHost(
+            plugins, by, "pilots.by", one => one.CheckPilot(new("pilot", folders.Pilots, launchFiles.JobSpec())));
         string fleetId = Digest.Of(key.PublicKey.Bytes).ToString()[..FleetIdLength];
         Capabilities expected = facts.Capabilities.Pilots!.From(facts.Capabilities);
         Fleet = new PilotFleet(options.Pilots, fleetId, host, program, launchFiles, expected, reader, time, logger);
@@ -63,6 +54,4 @@ internal sealed class PilotService(
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public ValueTask DisposeAsync() => Fleet?.DisposeAsync() ?? default;
-
-    private static SwarmException Refused(string reason) => new(ErrorCode.PluginRefused, $"pilots.by: {reason}");
 }

@@ -67,16 +67,12 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
     }
 
     /// <summary>The resource request of a pilot's job, as an activity.</summary>
-    internal ActivitySpec JobSpec() => new()
-    {
-        Name = "pilot",
-        Plugin = _pilots.By!,
-        Arguments = ["pilot"],
-        Resources = new Resources(_pilots.Cores * 1000, (_pilots.MemoryMib + OverheadMib) << 20, _pilots.Gpus),
-        TimeLimit = _pilots.Walltime,
-        Options = _pilots.With.Select(option => option.Split('=', 2))
-            .ToDictionary(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? ""),
-    };
+    internal ActivitySpec JobSpec() => BatchOrders.NeedsOf(
+        "pilot",
+        _pilots.By!,
+        new Resources(_pilots.Cores * 1000, (_pilots.MemoryMib + OverheadMib) << 20, _pilots.Gpus),
+        _pilots.Walltime,
+        _pilots.With);
 
     /// <summary>Writes the script of a pilot's job.</summary>
     /// <returns>Its path.</returns>
@@ -84,10 +80,7 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
     {
         string script = Path.Combine(folder, $"{pilot}.sh");
         PilotStart start = new(pilot, TokenFile, _pilots.Scratch, [.. Settings(isPermanent)]);
-        DurableFile.Replace(script, program.ScriptOf(start));
-
-        // LSF executes the file itself, where other systems copy it.
-        File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        BatchOrders.WriteScript(script, program.ScriptOf(start));
         return script;
     }
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
-using Swarm.Agent.Platform;
+using Swarm.Agent.Pilots;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Plugins;
 
@@ -27,19 +27,15 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
     /// <summary>What the batch system's plugin objects to in the group's settings.</summary>
     internal IReadOnlyList<string> Problems => host.CheckPilot(new PilotOrder(Prefix, "/", Needs));
 
-    private ActivitySpec Needs => new()
-    {
-        Name = "workers",
-        Plugin = group.By!,
-        Arguments = ["workers"],
-        Resources = new Resources(
+    private ActivitySpec Needs => BatchOrders.NeedsOf(
+        "workers",
+        group.By!,
+        new Resources(
             group.Nodes * group.Cores * 1000,
             group.MemoryMib == 0 ? 0 : (group.Nodes * (group.MemoryMib + OverheadMib)) << 20,
             group.Nodes * group.Gpus),
-        TimeLimit = group.Walltime,
-        Options = group.With.Append($"nodes={group.Nodes}").Select(option => option.Split('=', 2))
-            .ToDictionary(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? ""),
-    };
+        group.Walltime,
+        group.With.Append($"nodes={group.Nodes}"));
 
     // Whatever the site's defaults are, the end of one worker or node must not end the others.
     private IReadOnlyList<string> Launcher => group.Launcher.Count > 0 || group.Nodes == 1 ? group.Launcher :
@@ -122,10 +118,7 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
     {
         string nodes = string.Join(',', excluded.Append(group.Exclude)).Trim(',');
         string exclusion = nodes.Length > 0 ? $" --exclude={nodes}" : "";
-        DurableFile.Replace(script, $"#!/bin/sh\n#SBATCH --no-kill{exclusion}\n{commands}\n");
-
-        // LSF executes the file itself, where other systems copy it.
-        FileCalls.SetMode(script, FileStat.PrivateFolder);
+        BatchOrders.WriteScript(script, $"#!/bin/sh\n#SBATCH --no-kill{exclusion}\n{commands}\n");
 
         // A flag of the user's would replace that of the script.
         return new PilotOrder(Prefix + name, script, nodes.Length == 0 || group.By != "slurm" ? Needs : Needs with

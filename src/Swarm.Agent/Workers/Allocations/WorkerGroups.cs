@@ -120,15 +120,10 @@ internal sealed class WorkerGroups(
                 group, processes, options.Peers.ProxyVariables.UnionBy(tools, one => one.Key).ToDictionary());
         }
 
-        BatchAllocator batch = plugins.Find(group.By!) is IPilotHost host
-            ? new BatchAllocator(group, host, program?.Command ?? ["swarm"])
-            {
-                Variables = options.Peers.ProxyVariables,
-            }
-            : throw Refused($"'{Printable.Of(group.By, 60)}' is not a batch system that this agent offers; write "
-                + "slurm, lsf, pbs, flux or htcondor, and list it in 'plugins'");
-        return batch.Problems is { Count: > 0 } problems ? throw Refused(string.Join("; ", problems)) : batch;
+        return Batch(
+            BatchOrders.RequireHost(plugins, group.By!, $"worker group '{group.Name}'", host => Batch(host).Problems));
 
-        SwarmException Refused(string why) => new(ErrorCode.PluginRefused, $"worker group '{group.Name}': {why}");
+        BatchAllocator Batch(IPilotHost host) =>
+            new(group, host, program?.Command ?? ["swarm"]) { Variables = options.Peers.ProxyVariables };
     }
 }
