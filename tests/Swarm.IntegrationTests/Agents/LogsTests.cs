@@ -51,6 +51,30 @@ public sealed class LogsTests
         Assert.Equal(("two\n", 4UL), (last.Content.ToStringUtf8(), last.Offset));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_log_that_its_agent_has_lost_with_its_disk_is_read_from_a_copy()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync();
+        LiveAgent alpha = await swarm.AddAsync("alpha", fabric => fabric with { KeepCopies = false });
+        string root = (await swarm.AddAsync("beta")).Options.Fabric.Root;
+        await swarm.AddAsync("third");
+        CampaignGraph graph =
+            Orders.Graph([], Orders.Sh("say", "echo hello") with { Placement = new("beta"), Copies = 2 });
+        await alpha.RunAsync(graph);
+
+        await swarm.CrashAsync("beta");
+        await swarm.WaitForViewAsync();
+        Directory.Delete(root, recursive: true);
+        LiveAgent beta = await swarm.AddAsync("beta");
+
+        LogsRequest request = new() { Campaign = graph.Id.Text, Activity = "say" };
+        foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
+        {
+            ActivityRequestHandler handler = agent.Get<ActivityRequestHandler>();
+            Assert.Equal("hello\n", await TextOf(handler.LogsAsync(request, CampaignOwner.Local, default)));
+        }
+    }
+
     private static async Task<string> TextOf(IAsyncEnumerable<LogChunk> chunks)
     {
         StringBuilder text = new();

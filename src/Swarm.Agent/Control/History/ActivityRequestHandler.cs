@@ -159,9 +159,22 @@ internal sealed class ActivityRequestHandler(
         IAsyncEnumerable<V1.LogChunk> chunks = here
             ? LocalAsync(id, attempt, request.Follow, request.TailLines, cancellationToken)
             : remote.ReadAsync(holder!.Value, id, attempt, request, cancellationToken);
+        bool isEmpty = true;
         await foreach (V1.LogChunk chunk in chunks)
         {
+            isEmpty = false;
             yield return chunk;
+        }
+
+        // The holder cannot tell a silent program from a log that it has lost with its disk.
+        if (isEmpty && holder is { Site: null } && !request.LocalOnly && !logs.Has(id, attempt)
+            && !await IsRunningAsync(id, attempt, cancellationToken)
+            && await remote.FindCopyAsync(id, attempt, cancellationToken) is { } other)
+        {
+            await foreach (V1.LogChunk chunk in remote.ReadAsync(other, id, attempt, request, cancellationToken))
+            {
+                yield return chunk;
+            }
         }
     }
 
