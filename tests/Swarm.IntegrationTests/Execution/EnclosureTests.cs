@@ -36,6 +36,25 @@ public sealed class EnclosureTests : IAsyncLifetime
         Assert.Contains("Read-only file system", output, StringComparison.Ordinal);
     }
 
+    [RequiresTool("bwrap")]
+    public async Task A_failure_names_the_path_that_the_sandbox_has_hidden()
+    {
+        TestSite site = _net.Add("alpha");
+        site.Write("reads.fq", "");
+        (string there, string absent) = ($"{site.Root}/reads.fq", $"{site.Root}/absent.fq");
+
+        Assert.Contains($"hint: the sandbox hides '{there}'; make it an input", await FailAsync($"test -f {there}"));
+        Assert.DoesNotContain("hint", await FailAsync($"cat {absent}"));
+        Assert.DoesNotContain("hint", await FailAsync("cd /tmp; ls /usr/bin/env $SWARM_AGENTDIR >&2; false"));
+
+        // The hint must not tell a colleague which files exist.
+        Assert.Contains($"the sandbox hides '{there}'", await FailAsync($"cat {there}", "sandboxed"));
+        Assert.Contains($"the sandbox hides '{absent}'", await FailAsync($"cat {absent}", "sandboxed"));
+
+        async Task<string> FailAsync(string line, params string[] groups) => (await site.Fail(
+            Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", line)) with { Owner = new("ann", groups) })).Message;
+    }
+
     [RequiresTool("bwrap", AsRoot = true)]
     public async Task A_program_in_the_sandbox_of_a_root_agent_has_no_capabilities()
     {

@@ -21,7 +21,10 @@ internal static class RunEvaluation
     {
         Workspace workspace = attempt.Workspace;
         RefusedWrites refused = new(staged.Inputs);
-        outcome = ScriptHints.Add(programs.Explain(outcome), workspace, refused.HintFor);
+        outcome = ScriptHints.Add(
+            programs.Explain(outcome),
+            workspace,
+            text => refused.HintFor(text) ?? (programs.IsSandboxed ? FindHiddenPath(attempt, staged, text) : null));
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
         long suspendedMicros = (long)(progress.Suspended ?? programs.Suspended).TotalMicroseconds;
         attempt.Meter.SetRun(
@@ -48,6 +51,13 @@ internal static class RunEvaluation
             PluginWarning = Printable.Of(outcome.Warning, MaxWarningLength),
             ProcessWarning = programs.TakeWarning(),
         };
+    }
+
+    private static string? FindHiddenPath(AttemptScope attempt, StagedAttempt staged, string message)
+    {
+        ProgramSetup setup =
+            new(staged.Inputs.Layout, attempt.Services.HiddenPaths) { CondaFolder = staged.Software.CondaFolder };
+        return new HiddenPathHint(setup, attempt.Services.Options).For(message);
     }
 
     private static PluginOutcome Mask(PluginOutcome outcome, AttemptSecrets secrets, Workspace workspace)

@@ -130,7 +130,8 @@ internal static class Sandbox
         return (MpiRanks.SandboxScriptOf(workspace.Order.Spec) + script, environment);
     }
 
-    private static IEnumerable<string> HiddenWith(IEnumerable<string> hidden, ExecutionOptions options) =>
+    /// <summary>All paths that a sandbox hides, given those of its agent.</summary>
+    internal static IEnumerable<string> HiddenWith(IEnumerable<string> hidden, ExecutionOptions options) =>
         hidden.Concat(options.SandboxHides).Concat(options.SecretFiles)
             .Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
 
