@@ -291,7 +291,9 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         (await DispatchAsync("ann", "one"))
             .AssertRefused(NotAllowed, "certificate of user ann was revoked", "left the lab");
         (await AsAsync("ann", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "left the lab");
-        (await AsAsync("ann", "agent", "list", "--agent", a.Endpoint)).AssertRefused(HostConfiguration, "left the lab");
+        CommandResult remote = await AsAsync("ann", "agent", "list", "--agent", a.Endpoint);
+        remote.AssertRefused(HostConfiguration, "left the lab", "ask the swarm's operator");
+        Assert.DoesNotContain("ssh -L", remote.Error);
         await a.WaitForLogAsync(
             "SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
 

@@ -21,13 +21,23 @@ internal sealed class ControlAuthenticator(
     CallerAuthenticator check, UserAuthenticator owners, CertificateMonitor monitor, ILogger log)
 {
     /// <summary>The status with which to reject a call; null if it is admitted.</summary>
-    internal Status? Admit(HttpContext call) =>
-        call.IsLocal() || check.TryAuthenticate(call, PrincipalKind.User, out _, out string? refusal)
-            ? null
-            : new Status(
-                StatusCode.PermissionDenied,
-                $"{refusal}: remote commands need a user certificate ('swarm invite NAME --user', or 'swarm ca token "
+    internal Status? Admit(HttpContext call)
+    {
+        if (call.IsLocal()
+            || check.TryAuthenticate(call, PrincipalKind.User, out CertificateVerdict? caller, out string? refusal))
+        {
+            return null;
+        }
+
+        // The rejection of a certificate, such as a revoked or expired one, names its own remedy.
+        bool isRejected = ConnectionAuthState.In(call.ConnectionItems()) is { Presented: [_, ..] }
+            && caller?.Who?.Kind is null or PrincipalKind.User;
+        return new Status(
+            StatusCode.PermissionDenied,
+            isRejected ? refusal
+            : $"{refusal}: remote commands need a user certificate ('swarm invite NAME --user', or 'swarm ca token "
                 + "--user'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
+    }
 
     /// <summary>
     /// Identifies the caller. It is anonymous without a proof, and has a verification error with an invalid one.
