@@ -222,14 +222,14 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         string template = swarm.Home.File("circle.cs", """
             using Swarm.Sdk;
             Campaign campaign = new("circle");
-            if (args is not [_, "grow", ..])
+            if (args is not [_, "copy", ..])
             {
                 campaign.Transfer("pass", from: Trigger.Files, to: args[0]);
             }
             else
             {
-                var grow = campaign.Step("grow").Bash($"(cat {Trigger.File}; echo) > {StepFile.Out("a")}");
-                campaign.Transfer("pass", from: grow.Output["a"], to: args[0]);
+                var copy = campaign.Step("copy").Bash($"cat {Trigger.File} > {StepFile.Out("a")}");
+                campaign.Transfer("pass", from: copy.Output["a"], to: args[0]);
             }
 
             await campaign.DispatchAsync();
@@ -238,6 +238,9 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
             "trigger", "add", name, template, "--watch", $"scope://{name}", "--settle", "100ms",
             "--", $"scope://{next}");
 
+        CommandResult none = await swarm.RunAsync("trigger", "list");
+        Assert.StartsWith("TRIGGER ", none.Output);
+        Assert.Contains("No triggers. Add one with 'swarm trigger add'.", none.Error);
         Assert.DoesNotContain("in a circle", (await AddAsync("one", "two")).AssertSuccess().Error);
         Assert.Contains("'two' may be in a circle", (await AddAsync("two", "one")).AssertSuccess().Error);
         Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("trigger", "list")).Error);
@@ -254,8 +257,10 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(back, "scope")).State);
         Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("status")).AssertSuccess().Output);
 
-        (await swarm.RunAsync("trigger", "update", "two", template, "--", "scope://one", "grow")).AssertSuccess();
-        File.WriteAllText($"{data}/one/a", "grows");
+        // What a step has made gets a new time where it is published, so it fires even with the same content.
+        (await swarm.RunAsync("trigger", "update", "one", template, "--", "scope://two", "copy")).AssertSuccess();
+        (await swarm.RunAsync("trigger", "update", "two", template, "--", "scope://one", "copy")).AssertSuccess();
+        File.WriteAllText($"{data}/one/a", "stays the same");
         await Until.HoldsAsync(
             async () => await swarm.RunAsync("status", "--output", "json") is { ExitCode: not 0 } status
                 && status.Output.Contains("is in a circle", StringComparison.Ordinal),

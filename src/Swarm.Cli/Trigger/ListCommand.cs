@@ -18,6 +18,11 @@ internal static class ListCommand
         using SwarmClient client = context.Connect();
         IReadOnlyList<TriggerStatus> triggers = await client.Triggers.ListAsync(cancellationToken);
         context.Output.Write(TriggerReports.Of(triggers));
+        if (triggers.Count == 0)
+        {
+            context.Terminal.WriteMessage("No triggers. Add one with 'swarm trigger add'.");
+        }
+
         context.Terminal.Warn(triggers.SelectMany(
             one => (one.Backlog?.Examples ?? []).Select(example => $"trigger '{one.Settings.Name}': {example}")));
         context.Terminal.Warn(((await client.Health.OfAgentAsync(cancellationToken))?.Findings ?? [])

@@ -58,7 +58,8 @@ internal static class TriggerReports
         [
             .. s_fields.Select(field => new Column<TriggerStatus>(
                 field.Key,
-                field.IsListed && triggers.Any(one => field.Cell(one).Text.Length > 0) ? field.Title : "",
+                field.IsListed && (triggers.Count == 0 || triggers.Any(one => field.Cell(one).Text.Length > 0))
+                    ? field.Title : "",
                 field.Cell)),
         ]));
 
