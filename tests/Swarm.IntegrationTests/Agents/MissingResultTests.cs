@@ -47,8 +47,10 @@ public sealed class MissingResultTests
         Assert.EndsWith($"({id}) are away with beta", away.What);
         Assert.Equal($"bring beta back, or make them again with 'swarm campaign retry {id}'", away.Remedy);
         Assert.Equal(["beta"], Assert.Single(await MissingAsync(client, id)).Awaited);
+        Assert.Equal("run 'swarm data copies 2', and start beta again", await AdviceOnCopiesAsync(alpha));
 
         await client.EvictAsync("beta", "", CancellationToken.None);
+        Assert.EndsWith("add a second host with 'swarm invite NEW'", await AdviceOnCopiesAsync(alpha));
         V1.HealthFinding lost = Assert.Single(await FindingsAsync(alpha));
         Assert.Equal(("result-lost", false), (lost.Check, lost.IsNote));
         Assert.Contains($"'swarm campaign retry {id}'", lost.Remedy);
@@ -199,6 +201,9 @@ public sealed class MissingResultTests
 
     private static Task<IReadOnlyList<MissingResult>> MissingAsync(SwarmClient client, string campaign) =>
         client.Copies.FindMissingAsync(campaign, null, onlyOfAbsent: false, CancellationToken.None);
+
+    private static async Task<string> AdviceOnCopiesAsync(LiveAgent agent) => Assert.Single(
+        (await agent.Client.SwarmHealthAsync(new())).Findings, one => one.What.StartsWith("results have one")).Remedy;
 
     private static bool IsAboutResults(V1.HealthFinding finding) => finding.Check is "result-away" or "result-lost";
 
