@@ -31,8 +31,9 @@ internal sealed class Completer(CommandBinder binder, RootCommand root)
         ParserConfiguration configuration = new() { ResponseFileTokenReplacer = null };
         ParseResult parsed = root.Parse(string.Join(' ', [.. before, word]), configuration);
         Command command = parsed.CommandResult.Command;
-        Option? option = command.Options.Concat(root.Options).FirstOrDefault(one => one.ValueType != typeof(bool)
-            && before is [.., string last] && (one.Name == last || one.Aliases.Contains(last)));
+        Option? option = command.Options.Concat(root.Options).FirstOrDefault(
+            one => before is [.., string last] && (one.Name == last || one.Aliases.Contains(last)));
+        option = option?.ValueType == typeof(bool) ? null : option;
 
         CommandContext context = binder.ContextOf(
             before.SkipWhile(one => one is not ("--agent" or "-a")).Skip(1).FirstOrDefault());

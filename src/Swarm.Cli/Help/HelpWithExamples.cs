@@ -25,8 +25,8 @@ internal sealed class HelpWithExamples(HelpAction standard) : SynchronousCommand
     /// <inheritdoc/>
     public override int Invoke(ParseResult parseResult)
     {
-        int exitCode = standard.Invoke(parseResult);
         Command command = parseResult.CommandResult.Command;
+        int exitCode = InvokeWithoutShadowed(parseResult, command);
         string[] examples = [.. CommandExamples.Of(PathOf(command), command.Subcommands.Count > 0)];
         if (examples.Length > 0)
         {
@@ -35,5 +35,25 @@ internal sealed class HelpWithExamples(HelpAction standard) : SynchronousCommand
         }
 
         return exitCode;
+    }
+
+    // A command's own option takes the alias that it shares with a global one, as '-a' in 'swarm agent list'.
+    private int InvokeWithoutShadowed(ParseResult parseResult, Command command)
+    {
+        (Option Option, string Alias)[] shadowed =
+        [
+            .. from option in parseResult.RootCommandResult.Command.Options.Except(command.Options)
+               from alias in option.Aliases.Intersect(command.Options.SelectMany(own => own.Aliases))
+               select (option, alias),
+        ];
+        Array.ForEach(shadowed, one => one.Option.Aliases.Remove(one.Alias));
+        try
+        {
+            return standard.Invoke(parseResult);
+        }
+        finally
+        {
+            Array.ForEach(shadowed, one => one.Option.Aliases.Add(one.Alias));
+        }
     }
 }

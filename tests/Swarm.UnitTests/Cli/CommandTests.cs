@@ -1,7 +1,13 @@
+using System.CommandLine;
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Swarm.Cli;
 using Swarm.Cli.Activity;
+using Swarm.Cli.Help;
+using Swarm.Cli.Output;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
+using Swarm.UnitTests.Docs;
 using Swarm.UnitTests.Sdk;
 using Xunit;
 using ActivityState = Swarm.Protocol.V1.ActivityState;
@@ -62,6 +68,33 @@ public sealed class CommandTests : IAsyncLifetime
 
         Assert.Equal(0, await swarm.RunAsync(line.Split(' ')));
         Assert.NotEmpty(swarm.Output);
+    }
+
+    [Fact]
+    public async Task No_help_shows_one_alias_for_two_options()
+    {
+        Terminal terminal = new(TextWriter.Null, TextWriter.Null, false, false);
+        RootCommand root = SwarmCommands.Create(new CommandBinder(terminal, _ => null, TimeProvider.System));
+        foreach (string path in CliReference.Commands(root).Select(HelpWithExamples.PathOf))
+        {
+            CliRunner swarm = new();
+            await swarm.RunAsync([.. path.Split(' ').Skip(1), "--help"]);
+
+            string[] names =
+            [
+                .. Regex.Matches(swarm.Output, @"^  (?:(-[^ ,\n]+)(?:, )?)+", RegexOptions.Multiline)
+                    .SelectMany(row => row.Groups[1].Captures, (_, name) => $"{path} {name}"),
+            ];
+            Assert.Contains($"{path} --agent", names);
+            Assert.Equal(names.Distinct(), names);
+        }
+    }
+
+    [Fact]
+    public async Task The_alias_a_means_all_after_agent_list_and_the_agent_before_it()
+    {
+        Assert.Equal(0, await new CliRunner().RunAsync("-a", _agent.Socket, "agent", "list", "-a"));
+        Assert.Equal(2, await new CliRunner().RunAsync("agent", "list", "-a", _agent.Socket));
     }
 
     [Fact]
@@ -236,6 +269,19 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Equal(0, await swarm.RunAsync("activity", "logs", "report", "-a", _agent.Socket));
         Assert.Equal(expectedError, swarm.Error);
         Assert.Empty(swarm.Output);
+    }
+
+    [Fact]
+    public async Task Logs_say_that_an_empty_log_may_be_lost_with_the_outputs()
+    {
+        _agent.Activities["fit"] = new() { Summary = new() { Name = "fit", Agent = "hpc" } };
+        _agent.Missing.Results.Add(new MissingResult { Activity = "fit", Agent = "hpc" });
+        CliRunner swarm = new();
+
+        Assert.Equal(0, await swarm.RunAsync("activity", "logs", "fit", "-a", _agent.Socket));
+        Assert.Equal(
+            "The outputs of 'fit' are lost at hpc, and no log is there: if it printed anything, that is lost too.\n",
+            swarm.Error);
     }
 
     [Theory]

@@ -11,7 +11,7 @@ internal static class CliReference
     {
         StringBuilder page = new(GeneratedPage.Header("Command line"));
         page.Append("`swarm COMMAND --help` prints the same text. See also the [exit codes](exit-codes.md).\n\n");
-        page.Append("Every command takes these options:\n\n");
+        page.Append("Every command takes these options. Where a command has its own `-a`, write `--agent`.\n\n");
         AppendTable(page, root.Options.Where(option => option.Recursive).Select(Row));
         foreach (Command command in Commands(root).Skip(1))
         {

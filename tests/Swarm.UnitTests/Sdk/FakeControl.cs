@@ -107,6 +107,9 @@ public sealed class FakeControl : IAsyncDisposable
     /// </summary>
     public Dictionary<string, ActivityReply> Activities { get; } = [];
 
+    /// <summary>What <c>FindMissingResults</c> answers.</summary>
+    public MissingResultsReply Missing { get; } = new();
+
     /// <summary>What <c>ActivityLogReader</c> answers.</summary>
     public List<LogChunk> Logs { get; } = [];
 
@@ -336,6 +339,9 @@ public sealed class FakeControl : IAsyncDisposable
         public override Task<ActivityReply> ShowActivity(ActivityRequest request, ServerCallContext context) =>
             fake.Answer(() => fake.Activities[
                 request.SkipOutputs == 0 ? request.Activity : $"{request.Activity}+{request.SkipOutputs}"]);
+
+        public override Task<MissingResultsReply> FindMissingResults(
+            MissingResultsRequest request, ServerCallContext context) => fake.Answer(() => fake.Missing);
 
         public override async Task ActivityLogs(
             LogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context)
