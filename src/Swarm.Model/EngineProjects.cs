@@ -16,7 +16,10 @@ internal static class EngineProjects
     /// </summary>
     internal const string TimesFile = ".swarm-times";
 
-    /// <summary>Where the step leaves the output of <c>snakemake --summary</c>, whose first column is a file.</summary>
+    /// <summary>
+    /// Where the step lists, in the first column, outputs that its engine may leave unchanged: the output of
+    /// <c>snakemake --summary</c>, or the empty folders among the outputs of CWL.
+    /// </summary>
     internal const string SummaryFile = ".swarm-summary";
 
     /// <summary>The remedy for a workflow that lacks its data or its outputs.</summary>
@@ -26,4 +29,7 @@ internal static class EngineProjects
 
     internal static bool IsProject(ActivitySpec activity) =>
         IsEngine(activity.Plugin) && activity.Options.ContainsKey(Option);
+
+    /// <summary>Whether a later attempt can continue with the jobs that an earlier one has finished.</summary>
+    internal static bool ContinuesJobs(ActivitySpec activity) => activity.Plugin == Snakemake && IsProject(activity);
 }

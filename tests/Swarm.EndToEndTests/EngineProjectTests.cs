@@ -21,6 +21,27 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             shell: "echo why > {log}; echo no such sample >&2; exit 3"
         """;
 
+    // The first attempt is killed in the middle of an output, and the second fails.
+    private const string InterruptedRules = """
+        rule last:
+            input: "linked", "index"
+            output: "last.txt"
+            shell: "echo $SWARM_ATTEMPT >> {output}; case $SWARM_ATTEMPT in 1) kill -KILL $PPID ;; 2) exit 1 ;; esac"
+        rule first:
+            input: "large"
+            output: "first.txt"
+            log: "first.log"
+            shell: "echo $SWARM_ATTEMPT | tee {log} > {output}"
+        rule link:
+            input: "first.txt"
+            output: "linked"
+            shell: "ln -s $PWD/{input} {output}"
+        rule index:
+            input: "first.txt"
+            output: directory("index")
+            shell: "mkdir {output}; echo $SWARM_ATTEMPT > {output}/part"
+        """;
+
     private static readonly Dictionary<string, string> s_snakemake = new()
     {
         ["workflow/Snakefile"] = """
@@ -77,8 +98,11 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             class: Workflow
             requirements: {ScatterFeatureRequirement: {}}
             inputs: {texts: "File[]"}
-            outputs: {sorted: {type: "File[]", outputSource: sort/sorted}}
+            outputs:
+              sorted: {type: "File[]", outputSource: sort/sorted}
+              tree: {type: Directory, outputSource: tree/tree}
             steps:
+              tree: {run: tools/tree.cwl, in: {}, out: [tree]}
               sort: {run: tools/sort.cwl, scatter: text, in: {text: texts}, out: [sorted]}
             """,
         ["tools/sort.cwl"] = """
@@ -88,6 +112,13 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             inputs: {text: {type: File, inputBinding: {position: 1}}}
             stdout: $(inputs.text.nameroot).sorted
             outputs: {sorted: stdout}
+            """,
+        ["tools/tree.cwl"] = """
+            cwlVersion: v1.2
+            class: CommandLineTool
+            baseCommand: [mkdir, -p, "tree/left empty"]
+            inputs: []
+            outputs: {tree: {type: Directory, outputBinding: {glob: tree}}}
             """,
         ["tools/program.txt"] = "sort",
         ["jobs/job.yml"] = "texts: [{class: File, path: ../data/a.txt}, {class: File, path: ../data/b.txt}]",
@@ -129,6 +160,14 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
     [RequiresTool("nats-server", "snakemake", "cwltool")]
     [Trait("Tier", "Full")]
     public Task Both_engines_on_a_worker_that_copies_files() => CheckBothEnginesAsync(hasWorker: true);
+
+    [RequiresTool("nats-server", "snakemake")]
+    [Trait("Tier", "Full")]
+    public Task Retries_continue_with_the_finished_jobs_on_an_agent() => CheckRetriesAsync(hasWorker: false);
+
+    [RequiresTool("nats-server", "snakemake")]
+    [Trait("Tier", "Full")]
+    public Task Retries_continue_with_the_finished_jobs_on_a_worker() => CheckRetriesAsync(hasWorker: true);
 
     [RequiresTool("nats-server", "snakemake")]
     [Trait("Tier", "Full")]
@@ -186,17 +225,56 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         return FilesIn(home.File(folder)).Except(project).ToDictionary();
     }
 
+    // Returns the worker, if there is one.
+    private static async Task<ChildProgram?> StartAsync(TestSwarm swarm, bool hasWorker)
+    {
+        await swarm.AddAsync("a", "--set", $"workers.only={(hasWorker ? "true" : "false")}");
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        return !hasWorker ? null
+            : swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
+    }
+
+    private async Task CheckRetriesAsync(bool hasWorker)
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await using ChildProgram? worker = await StartAsync(swarm, hasWorker);
+        Write(swarm.Home, "p", [new("Snakefile", InterruptedRules), new("index/stale", ""), new("first.txt", "old")]);
+
+        // Snakemake judges a large input by its time alone, and each attempt stages it anew.
+        CommandResult failed = await RunAsync(swarm.Home, """
+            using Swarm.Sdk;
+            var c = new Campaign("retried");
+            var large = c.Step("large").Bash($"seq 100000 > {StepFile.Out("large")}");
+            c.Step("flow").Snakemake("p").Reads(large.Output["large"]).Retry(1);
+            await c.DispatchAsync();
+            """);
+        Assert.Equal(1, failed.ExitCode);
+        Assert.Contains("Error in rule last", failed.Output);
+        (await swarm.RunAsync("campaign", "retry", "last")).AssertSuccess();
+        (await swarm.RunAsync("campaign", "watch", "last")).AssertSuccess();
+
+        (await swarm.RunAsync("data", "get", "last", "out")).AssertSuccess();
+        Assert.Equal(
+            new()
+            {
+                ["first.txt"] = "1\n",
+                ["first.log"] = "1\n",
+                ["linked"] = "1\n",
+                ["index/part"] = "1\n",
+                ["last.txt"] = "3\n",
+            },
+            FilesIn(swarm.Home.File("out/flow")));
+    }
+
     private async Task CheckBothEnginesAsync(bool hasWorker)
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         TestHome home = swarm.Home;
-        await swarm.AddAsync("a", "--set", $"workers.only={(hasWorker ? "true" : "false")}");
-        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
-        await using ChildProgram? worker = !hasWorker ? null
-            : home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
+        await using ChildProgram? worker = await StartAsync(swarm, hasWorker);
         await RunAndEditByHandAsync(home, "count");
         Dictionary<string, string> sorted =
             await RunByHandAsync(home, "sort", s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
+        Directory.CreateDirectory(home.File("sort/unused"));
         Write(home, "odd", [new("Snakefile", OddRules)]);
 
         CommandResult result = await RunAsync(home, """
@@ -215,6 +293,9 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             home, "count", [], "snakemake", "--cores", "1", "all", "--config", "title=other");
         Assert.Equal(new() { ["a.sorted"] = "1\n2\n", ["b.sorted"] = "y\nz\n" }, sorted);
         Assert.Equal(sorted, FilesIn(home.File("out/sort")));
+        Assert.Equal(
+            [home.File("out/sort/tree"), home.File("out/sort/tree/left empty")],
+            Directory.GetDirectories(home.File("out/sort"), "*", SearchOption.AllDirectories));
         Assert.Equal(
             s_afterEdits.Keys.ToDictionary(path => path, path => counted[path]), FilesIn(home.File("out/count")));
         Assert.Equal("other\ncorrected\n6\nreadme\n", File.ReadAllText(home.File("out/copy.txt")));

@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Plugins.Python;
 
 namespace Swarm.Plugins.Engines;
@@ -26,6 +27,10 @@ internal static class CwlLauncher
         """;
 
     /// <summary>The command that takes cwltool's arguments.</summary>
-    internal static string[] Command() =>
-        ["/bin/sh", "-c", Script, "cwltool", Boot, EmbeddedScript.Read("swarm_cwltool.py")];
+    internal static string[] Command(ActivitySpec activity)
+    {
+        string summary = EngineProjects.IsProject(activity)
+            ? $"export SWARM_CWL_SUMMARY={EngineProjects.SummaryFile}\n" : "";
+        return ["/bin/sh", "-c", summary + Script, "cwltool", Boot, EmbeddedScript.Read("swarm_cwltool.py")];
+    }
 }

@@ -33,7 +33,7 @@ internal sealed partial class EnginePlugin : IActivityPlugin
     internal static EnginePlugin CwlTool() => new(
         "cwltool",
         "its inputs; cwltool's own options go into the variable CWLTOOL_OPTIONS",
-        context => [.. CwlLauncher.Command(), "--outdir", ".", .. context.Arguments]);
+        context => [.. CwlLauncher.Command(context.Spec), "--outdir", ".", .. context.Arguments]);
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _site = site;
@@ -86,7 +86,7 @@ internal sealed partial class EnginePlugin : IActivityPlugin
     private static string? ProblemOf(ActivitySpec activity) => (EngineProjects.IsProject(activity), activity) switch
     {
         (true, { Checkpoint: not null }) =>
-            "a project starts from the files of its folder, and cannot continue from a checkpoint; remove Checkpoint",
+            "a project cannot continue from a checkpoint; remove Checkpoint",
         (true, { OutputDirectory: not null }) => "a project leaves its results in its own folder; remove LeavesIn",
         (true, { Plugin: EngineProjects.Snakemake }) => null,
         (_, { Arguments.Count: 0 }) => "it names no workflow; give its file",

@@ -5,10 +5,30 @@ cwltool has no option for memory, and only recent versions have one for cores.
 
 import os
 import sys
+from collections.abc import Iterator
 from typing import Any
+from urllib.parse import unquote, urlsplit
 
 from cwltool.executors import JobExecutor, MultithreadedJobExecutor
 from cwltool.main import run
+
+
+def folders_in(value: Any) -> "Iterator[str]":
+    """The paths of the Directory objects in a value of CWL."""
+    if isinstance(value, dict) and value.get("class") == "Directory":
+        yield unquote(urlsplit(value.get("location", "")).path)
+    elif isinstance(value, (dict, list)):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from folders_in(item)
+
+
+def list_empty_folders(outputs: Any, file: str) -> None:
+    """Lists the empty folders of the outputs. One that a project had before would look like an unused input."""
+    with open(file, "wb") as listing:
+        for top in folders_in(outputs):
+            for folder, folders, files in os.walk(top):
+                if not folders and not files:
+                    listing.write(os.fsencode(os.path.relpath(folder)) + b"\n")
 
 
 class LimitedExecutor(JobExecutor):  # type: ignore[misc, unused-ignore]
@@ -33,7 +53,10 @@ class LimitedExecutor(JobExecutor):  # type: ignore[misc, unused-ignore]
             return {**selected, **{name: int(selected[name]) for name in limits}}
 
         runtime_context.select_resources = select_resources
-        return executor.execute(process, job_order_object, runtime_context, *rest, **options)
+        outputs, status = executor.execute(process, job_order_object, runtime_context, *rest, **options)
+        if "SWARM_CWL_SUMMARY" in os.environ:
+            list_empty_folders(outputs, os.environ["SWARM_CWL_SUMMARY"])
+        return outputs, status
 
     def run_jobs(self, *arguments: Any, **options: Any) -> None:
         raise AssertionError("execute delegates, so only the inner executor runs jobs")

@@ -6,7 +6,8 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
-/// Retains a bounded number of finished workspaces, for inspection and for resuming maps. The oldest are deleted first.
+/// Retains a bounded number of finished workspaces, for inspection and for continuing maps and Snakemake projects. The
+/// oldest are deleted first.
 /// </summary>
 internal sealed class WorkspaceRetention
 {
@@ -114,7 +115,7 @@ internal sealed class WorkspaceRetention
         && (_options.KeepWorkspaces == KeepWorkspaces.Always
             || (_options.KeepWorkspaces == KeepWorkspaces.Failed
                 && (outcome is ActivityOutcome.Failed
-                    || (outcome is ActivityOutcome.Released && workspace.HasElements))));
+                    || (outcome is ActivityOutcome.Released && workspace.CanBeContinued))));
 
     // What a killed process left of this activity holds copies of its inputs. Names end in the attempt number.
     private void RemoveInherited(Workspace workspace)

@@ -40,6 +40,10 @@ internal sealed class AttemptScope
     /// <summary>Its workspace, which is created on disk only if needed.</summary>
     internal Workspace Workspace { get; }
 
+    /// <summary>The places of the earlier attempts' workspaces on this agent, oldest first.</summary>
+    internal IEnumerable<Workspace> EarlierWorkspaces => Enumerable.Range(0, Order.Attempt.Number).Skip(1)
+        .Select(number => new Workspace(Services.Fabric.Folders, Order with { Attempt = new(number) }));
+
     /// <summary>Pins its inputs and outputs until its result is accepted or rejected.</summary>
     internal ContentPins.Scope Pins { get; }
 

@@ -19,7 +19,7 @@ internal sealed record StagedAttempt(
     /// <summary>The archive of its registry image, once that is pulled; otherwise null.</summary>
     internal StagedInput? PulledImage { get; init; }
 
-    /// <summary>Says whether it continues from a checkpoint; empty if there was none.</summary>
+    /// <summary>Says whether it continues from a checkpoint or with finished jobs; empty if there were none.</summary>
     internal string StartNote { get; init; } = "";
 
     /// <summary>The same, reusable only by attempts whose keys were narrowed by the same text.</summary>

@@ -57,8 +57,15 @@ internal sealed class CollectStage(AttemptScope attempt)
     {
         long start = attempt.Meter.Start();
         ResultWait wait = new(attempt, "", cancellationToken);
-        string linkWarning = !EngineProjects.IsProject(attempt.Spec) ? ""
-            : ran.Staged.Secrets.Mask(new ProjectCopy(attempt.Workspace).RemoveStrayLinks(ran.Staged.Inputs.Layout));
+        string linkWarning = "";
+        if (EngineProjects.IsProject(attempt.Spec))
+        {
+            // Storing changes the files and their times, so no later attempt may continue with them.
+            attempt.Workspace.DiscardElements();
+            linkWarning =
+                ran.Staged.Secrets.Mask(new ProjectCopy(attempt.Workspace).RemoveStrayLinks(ran.Staged.Inputs.Layout));
+        }
+
         StoredOutputs stored = await StoreAsync(ran, wait, cancellationToken);
 
         // An output may be a renamed or linked input, which its other readers can change until it is stored.

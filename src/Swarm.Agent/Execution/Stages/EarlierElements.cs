@@ -5,17 +5,14 @@ using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Execution.Stages;
 
-/// <summary>Discards the finished map elements of earlier attempts whose inputs were changed.</summary>
+/// <summary>Discards the finished map elements or project jobs of earlier attempts whose inputs were changed.</summary>
 internal sealed class EarlierElements(AttemptScope attempt)
 {
-    private IEnumerable<Workspace> Workspaces => Enumerable.Range(0, attempt.Order.Attempt.Number).Skip(1)
-        .Select(n => new Workspace(attempt.Services.Fabric.Store.Folders, attempt.Order with { Attempt = new(n) }))
-        .Where(earlier => earlier.HasElements);
-
     /// <summary>Makes the check that an agent may have been killed before.</summary>
     internal async ValueTask CheckSharedInputsAsync()
     {
-        foreach (InputWatch watch in Workspaces.Select(attempt.Services.Staging.WatchFor))
+        foreach (InputWatch watch in attempt.EarlierWorkspaces.Where(earlier => earlier.CanBeContinued)
+            .Select(attempt.Services.Staging.WatchFor))
         {
             watch.Resume();
             await watch.EndAsync(isJobRunning: false);
@@ -25,7 +22,7 @@ internal sealed class EarlierElements(AttemptScope attempt)
     /// <summary>Finds elements that have edited or removed an input, which the new inputs would undo.</summary>
     internal async ValueTask CompareInputsAsync(StagedInputs inputs, CancellationToken cancellationToken)
     {
-        foreach (Workspace earlier in Workspaces)
+        foreach (Workspace earlier in attempt.EarlierWorkspaces.Where(earlier => earlier.HasElements))
         {
             foreach (PlannedFile file in inputs.Plans.SelectMany(files => files).Where(file => !file.IsDirectory))
             {

@@ -44,7 +44,9 @@ internal sealed class InputStage(
         StagedDigests digests = await StagedDigests.OfAsync(
             Spec, staged.Inputs.Plans, Services.Digests, staged.Software.Identity, cancellationToken);
         attempt.BeginCheckpoints(digests);
-        return staged with { Digests = digests, StartNote = await RestoreCheckpointAsync(cancellationToken) };
+        string note = attempt.Checkpointer is { } checkpointer
+            ? await RestoreAsync(checkpointer, cancellationToken) : EarlierJobs.TakeOver(attempt, staged.Inputs);
+        return staged with { Digests = digests, StartNote = note };
     }
 
     private async ValueTask<StagedAttempt> AddInputsAsync(StagedAttempt staged, CancellationToken cancellationToken)
@@ -145,13 +147,8 @@ internal sealed class InputStage(
         return staged.NarrowReuse($"{software.Identity} {owner}") with { Software = software };
     }
 
-    private async ValueTask<string> RestoreCheckpointAsync(CancellationToken cancellationToken)
+    private async ValueTask<string> RestoreAsync(Checkpointer checkpointer, CancellationToken cancellationToken)
     {
-        if (attempt.Checkpointer is not { } checkpointer)
-        {
-            return "";
-        }
-
         long start = attempt.Meter.Start();
         TransferTracker transfers = attempt.TrackTransfers();
         string note = await checkpointer.RestoreAsync(

@@ -68,7 +68,8 @@ internal static class LeftoverKeeper
                 return outcome;
             }
 
-            attempt.Services.Staging.Leftovers.Keep(attempt.Order.Activity, attempt.Order.Attempt, files);
+            attempt.Services.Staging.Leftovers.Keep(
+                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: !attempt.Workspace.CanBeContinued);
             string fetch = Leftovers.FetchArguments(attempt.Order.Activity.Campaign.Text);
             return failed with
             {

@@ -37,8 +37,10 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
         && activity.Delegated is null && Leftovers.MatterFor(activity);
 
     /// <summary>Links files of a workspace into the store, which takes no further space.</summary>
+    /// <param name="mayMove">Whether the workspace can do without a file that cannot be linked.</param>
     /// <exception cref="IOException">One of them cannot be kept.</exception>
-    internal void Keep(ActivityId activity, Attempt attempt, IEnumerable<(string Path, string Name)> files)
+    internal void Keep(
+        ActivityId activity, Attempt attempt, IEnumerable<(string Path, string Name)> files, bool mayMove = true)
     {
         string folder = folders.LeftoversOf(activity, attempt);
         lock (_gate)
@@ -57,7 +59,7 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
                 Directory.CreateDirectory(Path.GetDirectoryName(target)!);
 
                 // Some file systems have no hard links.
-                if (!FileCalls.TryLink(path, target) && !FileCalls.TryRename(path, target))
+                if (!FileCalls.TryLink(path, target) && !(mayMove && FileCalls.TryRename(path, target)))
                 {
                     File.Copy(path, target, overwrite: true);
                 }

@@ -30,12 +30,17 @@ internal sealed class ProjectCopy(Workspace workspace)
         }
     }
 
+    /// <summary>The outputs in <see cref="EngineProjects.SummaryFile"/>.</summary>
+    internal IEnumerable<string> ReadOutputs() =>
+        ReadLines(EngineProjects.SummaryFile).Select(line => line.Split('\t')[0]);
+
     /// <summary>The project's files that are outputs of this run's rules, whether or not those had to run.</summary>
     internal HashSet<string> ReadTargets()
     {
-        HashSet<string> listed = [.. ReadLines(EngineProjects.SummaryFile).Select(line => line.Split('\t')[0])];
+        HashSet<string> listed = [.. ReadOutputs()];
         return listed.Count == 0 ? []
-            : [.. ReadTimes().Keys.Where(name => WithParents(name).Any(listed.Contains)).Select(workspace.PathOf)];
+            : [.. ReadTimes().Keys.Where(name => WithParents(name).Any(listed.Contains)).Union(listed)
+                .Select(workspace.PathOf)];
     }
 
     /// <summary>Removes the links that cannot be results, because they are broken or lead out.</summary>

@@ -78,6 +78,12 @@ internal sealed class Workspace
     /// <summary>Whether it has finished map elements that another attempt can reuse.</summary>
     internal bool HasElements => File.Exists(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
 
+    /// <summary>Identifies the inputs of a project whose finished jobs another attempt can take over.</summary>
+    internal string JobsKeyFile => Path.Combine(Root, "jobs-key");
+
+    /// <summary>Whether another attempt may be able to continue with its map elements or its project's jobs.</summary>
+    internal bool CanBeContinued => HasElements || File.Exists(JobsKeyFile);
+
     /// <summary>Whether a path from <see cref="Root"/> lies below one of the <see cref="WorkFolders"/>.</summary>
     internal static bool IsInWorkFolder(string path) => path.Split('/', 2) is [View or Out, _];
 
@@ -143,9 +149,10 @@ internal sealed class Workspace
     /// <summary>The place of a file or folder of the output directory that a pattern matched.</summary>
     internal OutputPlace PlaceOf(string name) => Place(new DataRef.Relative(name));
 
-    /// <summary>Keeps later attempts from reusing its map elements.</summary>
+    /// <summary>Keeps later attempts from reusing its map elements or its project's jobs.</summary>
     internal void DiscardElements()
     {
+        FileCalls.TryDelete(JobsKeyFile);
         try
         {
             File.WriteAllBytes(Path.Combine(Root, ActivityContext.UncollectedMark), []);

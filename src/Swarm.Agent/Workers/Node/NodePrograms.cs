@@ -136,6 +136,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
             Warning = hasSucceeded ? programs.TakeWarning() : "",
             HasUnfinishedOutput = programs.HasUnfinishedOutput,
             Usage = ModelCodec.Encode(programs.Usage),
+            SendsJobs = true,
         };
     }
 

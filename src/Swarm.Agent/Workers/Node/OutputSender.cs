@@ -182,13 +182,24 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
 
     private Func<string, bool> Wanted(Collect order, (string Path, FileStat Facts)[] found)
     {
-        // The next attempt of a map continues with all that the finished elements have left, and the agent keeps what
-        // the jobs of a project have made.
-        if (order is { IsLast: true, HasSucceeded: false }
-            && (PluginTraits.ResumesElements(Spec) || EngineProjects.IsProject(Spec)))
+        // The next attempt continues with all that finished elements or jobs have left, and the agent keeps what a CWL
+        // project has made.
+        if (order is { IsLast: true, HasSucceeded: false })
         {
-            return path => !EngineProjects.IsProject(Spec)
-                || Path.GetRelativePath(workspace.WorkingDir, path) is not ['.', not '.', ..];
+            if (PluginTraits.ResumesElements(Spec))
+            {
+                return _ => true;
+            }
+
+            if (EngineProjects.ContinuesJobs(Spec))
+            {
+                return path => !SnakemakeRecord.IsDispensable(NameOf(path));
+            }
+
+            if (EngineProjects.IsProject(Spec))
+            {
+                return path => Path.GetRelativePath(workspace.WorkingDir, path) is not ['.', not '.', ..];
+            }
         }
 
         IEnumerable<string> named = order.HasSucceeded

@@ -27,7 +27,7 @@ internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric f
     /// <exception cref="SwarmException">The worker has failed.</exception>
     internal async Task SendAsync(CancellationToken cancellationToken)
     {
-        // A restored checkpoint may have replaced an input.
+        // A restored checkpoint or a finished job may have replaced an input.
         Dictionary<string, Digest?> known = setup.Files.Where(file => !file.IsDirectory && !IsRestored(file.Target))
             .ToDictionary(file => _workspace.PathOf(file.Target), file => file.Digest);
         if (setup.PulledImage is { Paths: [var archive] } image)
@@ -104,9 +104,11 @@ internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric f
         }
     }
 
-    private bool IsRestored(string input) => _workspace.Order is { Checkpoint: not null, Spec.Checkpoint: { } policy }
-        && policy.Paths.Select(_workspace.Locate)
-            .Any(at => RefPath.IsWithin(_workspace.PathOf(input), Path.Combine(at.Folder, at.Below)));
+    private bool IsRestored(string input) => EngineProjects.ContinuesJobs(_workspace.Order.Spec)
+        ? !setup.Layout.IsInput(_workspace.PathOf(input))
+        : _workspace.Order is { Checkpoint: not null, Spec.Checkpoint: { } policy }
+            && policy.Paths.Select(_workspace.Locate)
+                .Any(at => RefPath.IsWithin(_workspace.PathOf(input), Path.Combine(at.Folder, at.Below)));
 
     private bool IsMounted(string path) =>
         setup.Layout.Mounts.Any(mount => mount.Source != mount.Target && RefPath.IsWithin(path, mount.Target));

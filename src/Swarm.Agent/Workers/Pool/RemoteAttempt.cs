@@ -57,7 +57,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private Workspace Workspace => _setup.Workspace;
 
     private string? UncollectedMark =>
-        PluginTraits.ResumesElements(order.Spec) ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
+        PluginTraits.ResumesElements(order.Spec) || EngineProjects.ContinuesJobs(order.Spec)
+            ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
 
     public async Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken)
     {
@@ -161,8 +162,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         // It includes the programs that an earlier process of the agent has followed.
         Usage = order.IsAdopted && end.Usage is { } total ? ModelCodec.Decode(total) : Usage;
 
-        // After a failure the worker sends all files of a map, so its next attempt can continue.
-        if (UncollectedMark is { } mark && !hasSucceeded)
+        // After a failure the worker sends all files of a map or a project, so its next attempt can continue.
+        if (UncollectedMark is { } mark && !hasSucceeded
+            && (IsShared || end.SendsJobs || PluginTraits.ResumesElements(order.Spec)))
         {
             File.Delete(mark);
         }
