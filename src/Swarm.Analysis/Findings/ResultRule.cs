@@ -39,6 +39,7 @@ internal static class ResultRule
         NextSteps =
         [
             scope.Step("List them", $"data ls {scope.Trace.Id}"),
+            .. first.Awaited.Select(holder => new NextStep($"Bring '{Printable.Of(holder)}' back")),
             first.CanRetry ? scope.RetryStep("Make them again")
             : first.IsOwnerRefused
                 ? scope.Step("Its owner's signature is no longer accepted, so run a new campaign", "campaign run FILE")

@@ -16,7 +16,7 @@ public sealed class MissingResultTests
 {
     [Theory]
     [InlineData(true, "failed", "Lost", "lost at hpc")]
-    [InlineData(false, "staging", "Warning", "away with hpc")]
+    [InlineData(false, "outage", "Away", "away with hpc")]
     public async Task The_finding_of_a_completed_campaign(bool isLost, string tone, string label, string whereabouts)
     {
         CampaignTrace trace = Traces.Of(("fit", [])).With(Traces.Run(0, "hpc", 1, 2));
@@ -27,6 +27,7 @@ public sealed class MissingResultTests
 
         Assert.Contains($"<details class=\"finding {tone}\"", html);
         Assert.Matches($@"{Badge(tone, label)}\s*<strong>The outputs of \S*fit\S* are {whereabouts}<", html);
+        Assert.Equal(!isLost, html.Contains("Bring &#x27;hpc&#x27; back", StringComparison.Ordinal));
     }
 
     [Theory]
