@@ -153,6 +153,43 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         Assert.Contains("(reused)", second.Error);
     }
 
+    [RequiresTool("nats-server", "snakemake")]
+    public async Task Results_replace_the_outdated_files_of_a_run_by_hand_and_leave_the_others()
+    {
+        await using TestHome home = new();
+        await RunAndEditByHandAsync(home, "p");
+        Write(home, "p", [new(".git/config", "mine")]);
+        home.File("c.cs", """
+            var c = new Swarm.Sdk.Campaign("project");
+            c.Step("p").Snakemake("p");
+            await c.DispatchAsync();
+            """);
+        string[] run = ["campaign", "run", "c.cs", "--local", "--results", "."];
+        DateTime corrected = File.GetLastWriteTimeUtc(home.File("p/results/counts/a.n"));
+
+        CommandResult first = (await home.RunAsync(run)).AssertSuccess();
+
+        Assert.Empty(s_afterEdits.Except(FilesIn(home.File("p"))));
+        Assert.Equal(corrected, File.GetLastWriteTimeUtc(home.File("p/results/counts/a.n")));
+        Assert.Equal(
+            new()
+            {
+                ["p/results/counts/b.n"] = "4\n",
+                ["p/results/total.txt"] = "lengths\n2\n4\nreadme\n",
+                ["p/results/word.txt"] = "one\n",
+            },
+            FilesIn(Assert.Single(Directory.GetDirectories(home.File(".swarm-old")))));
+        Assert.Contains(
+            "moved 3 file(s) that were in the way of a result",
+            Assert.Single(first.Error.Split('\n'), line => line.StartsWith("Warning", StringComparison.Ordinal)));
+
+        // The replaced files are still the project's, and now all are up to date.
+        CommandResult second = (await home.RunAsync(run)).AssertSuccess();
+        Assert.StartsWith($"Project {home.File("p")}: 14 file(s), ", second.Error);
+        Assert.DoesNotContain("warning", second.Error + second.Output, StringComparison.OrdinalIgnoreCase);
+        Assert.Empty(s_afterEdits.Except(FilesIn(home.File("p"))));
+    }
+
     [RequiresTool("nats-server", "snakemake", "cwltool")]
     [Trait("Tier", "Full")]
     public Task Both_engines_on_an_agent_that_is_sent_the_files() => CheckBothEnginesAsync(hasWorker: false);

@@ -114,8 +114,8 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>Whether its arguments are a step's Python script with its own; see <see cref="PythonStep"/>.</summary>
     internal bool IsPythonStep { get; set; }
 
-    /// <summary>Whether it runs the folder of an engine's project; see <see cref="ProjectBinder"/>.</summary>
-    internal bool IsProject { get; set; }
+    /// <summary>The folder of its Snakemake or CWL project; null if it runs none.</summary>
+    internal string? Project { get; set; }
 
     /// <summary>The names of the activities that became text just before it was added.</summary>
     internal IReadOnlyList<string> Printed { get; set; } = [];

@@ -69,7 +69,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
 
         // A project's files are results also if another step reads them.
         IReadOnlyList<SavedDraft> places =
-            _draft is { IsProject: true, IsIntermediate: false } && activity.Campaign.Parent is null
+            _draft is { Project: not null, IsIntermediate: false } && activity.Campaign.Parent is null
             && _draft.Saved.All(place => place.Output is not null)
                 ? [.. _draft.Saved, new SavedDraft(null, _draft.Name)] : _draft.Saved;
         if (places.Count > 0)

@@ -52,6 +52,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         {
             Sources =
                 [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
+            Projects = campaign.Activities.Select(one => one.Draft).Where(draft => draft.Project is not null)
+                .DistinctBy(draft => draft.Name).ToDictionary(one => one.Name, one => RealPaths.Of(one.Project!)),
             StepsAreLabels = campaign.StepsAreLabels,
             LeftOut = pipeline.LeftOut,
             PendingPlaces = pipeline.PendingPlaces,

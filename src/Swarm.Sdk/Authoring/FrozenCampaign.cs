@@ -15,6 +15,9 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The paths of the files that defined it, such as its source, its sheets and its profile.</summary>
     internal IReadOnlyList<string> Sources { get; init; } = [];
 
+    /// <summary>The folders of its Snakemake and CWL projects, by the names of their activities.</summary>
+    internal Dictionary<string, string> Projects { get; init; } = [];
+
     /// <summary>Whether an importer added the steps, so that a swarm without steps may run it without them.</summary>
     internal bool StepsAreLabels { get; init; }
 

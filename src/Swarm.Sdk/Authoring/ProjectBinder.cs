@@ -22,8 +22,8 @@ internal sealed class ProjectBinder(Campaign campaign)
             .With(EngineProjects.Option, "yes").WritesMatching("*", optional: true)
             .Env("PYTHONDONTWRITEBYTECODE", "1");
         ActivityDraft draft = activity.Draft;
-        draft.IsProject = true;
         string path = UserFiles.FullPathOf(folder ?? "", CampaignFolder.Of(campaign.Root.File).Resolve("."));
+        draft.Project = path;
         if ((ProblemOf(draft, folder, path) ?? AddFiles(activity, path)) is { } problem)
         {
             draft.Problems = [.. draft.Problems, problem];

@@ -63,6 +63,12 @@ internal sealed class ProjectFolder
     /// <summary>The warning about data outside the folder; null if there is none.</summary>
     internal string? Warning { get; }
 
+    /// <summary>Whether a path is in a project, also through a link, so that its engine may replace the file.</summary>
+    /// <param name="root">The project's folder, without links; null for an activity that runs no project.</param>
+    /// <param name="path">The path.</param>
+    internal static bool Holds(string? root, string path) => root is not null
+        && RefPath.WithFolders(Path.GetFullPath(path)).Any(above => RefPath.IsWithin(RealPaths.Of(above), root));
+
     /// <summary>Prints the size, once, before anything is read or sent.</summary>
     internal void Announce()
     {

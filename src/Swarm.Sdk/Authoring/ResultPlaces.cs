@@ -33,7 +33,8 @@ internal static class ResultPlaces
             .SelectMany(one => PlacesOf(one, new ResultLayout(one.Results, [""])));
         return PlacesOf(frozen.Graph).Concat(inBodies)
             .Select(place => (place.Activity, Path: Path.Combine(folder, place.Path)))
-            .Where(place => File.Exists(place.Path) && inputs.Value.Contains(place.Path))
+            .Where(place => File.Exists(place.Path) && inputs.Value.Contains(place.Path)
+                && !ProjectFolder.Holds(frozen.Projects.GetValueOrDefault(place.Activity), place.Path))
             .Select(place => new CampaignProblem(
                 place.Activity,
                 $"its result would replace '{Printable.Of(place.Path, 300)}', which is an input of the campaign",

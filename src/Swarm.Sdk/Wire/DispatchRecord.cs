@@ -19,6 +19,9 @@ internal sealed record DispatchRecord
     /// <summary>See <see cref="FrozenCampaign.IsPipeline"/>.</summary>
     public bool IsPipeline { get; set; }
 
+    /// <summary>See <see cref="FrozenCampaign.Projects"/>.</summary>
+    public Dictionary<string, string> Projects { get; set; } = [];
+
     /// <summary>The activities that <c>--until</c> left out.</summary>
     public IReadOnlyCollection<string> LeftOut { get; set; } = [];
 
@@ -71,6 +74,7 @@ internal sealed record DispatchRecord
     {
         Inputs = InputPaths.Of(frozen).All,
         IsPipeline = frozen.IsPipeline,
+        Projects = frozen.Projects,
         LeftOut = frozen.LeftOut,
         PendingPlaces = frozen.PendingPlaces,
         StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",

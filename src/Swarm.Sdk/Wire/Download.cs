@@ -16,8 +16,8 @@ internal sealed class Download(SwarmClient client, string reference)
     // The sync of a batch also waits for what other programs have written, which a few files do not justify.
     private const int MinFilesPerSync = 64;
 
-    /// <summary>Protects the inputs of the campaign; null for no protection.</summary>
-    internal InputGuard? Guard { get; init; }
+    /// <summary>Decides whether a file is fetched to a full path; null to fetch all.</summary>
+    internal Func<string, OutputFile, Task<bool>>? MayWrite { get; init; }
 
     /// <summary>The contents that need not be fetched; null for none.</summary>
     internal IReadOnlyDictionary<Digest, byte[]>? Contents { get; init; }
@@ -240,7 +240,7 @@ internal sealed class Download(SwarmClient client, string reference)
     private async ValueTask FetchAsync(Part part, bool writesThrough, CancellationToken cancellationToken)
     {
         (OutputFile file, string target) = part;
-        if (Guard is { } guard && !await guard.MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
+        if (MayWrite is not null && !await MayWrite(target, file).ConfigureAwait(false))
         {
             return;
         }

@@ -152,8 +152,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     {
         if (_update is null && !IsOutputSite)
         {
-            _update = new FolderUpdate(
-                client, _files, await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false));
+            CampaignSummary run = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+            _update = new FolderUpdate(client, _files, GuardOf(folder), run);
             await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
         }
 
@@ -181,7 +181,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 string target = Claim(activity, root, part);
                 Download download = new(client, reference)
                 {
-                    Guard = GuardOf(root),
+                    MayWrite = (path, file) => GuardOf(root).MayWriteAsync(activity, path, file, cancellationToken),
                     Admit = made =>
                         _update?.AdmitAsync(InFolder(target, made), activity, 0, cancellationToken)
                         ?? Task.CompletedTask,

@@ -9,8 +9,9 @@ namespace Swarm.Sdk.Wire;
 /// </summary>
 /// <param name="client">The client.</param>
 /// <param name="folder">The results folder.</param>
+/// <param name="guard">Knows the run's inputs.</param>
 /// <param name="run">The run.</param>
-internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, CampaignSummary run)
+internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, InputGuard guard, CampaignSummary run)
 {
     private readonly Lock _lock = new();
     private readonly SortedSet<string> _outdated = new(StringComparer.Ordinal);
@@ -50,6 +51,9 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
         IEnumerable<OutputFile> files, string activity, int attempt, CancellationToken cancellationToken)
     {
         SavedResult[] admitted = [.. files.Select(file => SavedResult.Of(file, run, activity, attempt))];
+
+        // A project's file stays the user's, because later runs do not send recorded files.
+        SavedResult[] recorded = [.. admitted.Where(file => !guard.IsInput(folder.PathOf(file.Path)))];
         foreach (SavedResult file in admitted.Where(file => File.Exists(folder.PathOf(file.Path))))
         {
             OutputFile[] replaceable = Record.Find(file.Path) is { } old
@@ -62,7 +66,7 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
             }
         }
 
-        await Record.AddAsync(admitted, cancellationToken).ConfigureAwait(false);
+        await Record.AddAsync(recorded, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Notes that admitted files have their names.</summary>
@@ -121,7 +125,8 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
         await Record.CompactAsync(file => _atStart.Contains(file) || _outdated.Contains(file.Path), cancellationToken)
             .ConfigureAwait(false);
         Name(Record.Files.Where(file => !file.IsOf(run)).Select(file => file.Path));
-        _others.RemoveWhere(path => belongs(path) || !IsFileOrLink(new FileInfo(folder.PathOf(path))));
+        _others.RemoveWhere(
+            path => IsHiddenAndUnrecorded(path) || belongs(path) || !IsFileOrLink(new FileInfo(folder.PathOf(path))));
 
         // Another run may be saving here at the same time.
         Name(Saved.Where(file => Record.Find(file.Path)?.Sha256 != file.Sha256).Select(file => file.Path));
@@ -154,6 +159,10 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
     }
 
     private static bool IsFileOrLink(FileInfo file) => file.Exists || file.LinkTarget is not null;
+
+    // Nobody takes the files of .git or .snakemake for results.
+    private bool IsHiddenAndUnrecorded(string path) =>
+        Record.Find(path) is null && path.Split('/').Any(name => name.StartsWith('.'));
 
     // Only what can be fetched again may be overwritten. After a retry the swarm forgets a run's earlier results.
     private async Task<bool> IsReplaceableAsync(SavedResult old, CancellationToken cancellationToken)

@@ -6,7 +6,8 @@ namespace Swarm.Sdk.Wire;
 /// <summary>Keeps the downloads of a campaign's outputs away from the files that it takes as inputs.</summary>
 /// <remarks>
 /// A program for release 0.2.0 may read its last result and expect it to be replaced, as in a warm start. For a
-/// campaign that is not a pipeline, the input is therefore set aside instead.
+/// campaign that is not a pipeline, the input is therefore set aside instead. The result of a project's step may
+/// replace a file of that project, as its engine does by hand. That file remains an input of later runs.
 /// </remarks>
 /// <param name="record">The campaign's record.</param>
 /// <param name="folder">The results folder.</param>
@@ -29,7 +30,8 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
     internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && _inputs.Contains(path);
 
     /// <summary>Whether a file may be written. If an input there has its content, it counts as saved.</summary>
-    internal async Task<bool> MayWriteAsync(string target, OutputFile file, CancellationToken cancellationToken)
+    internal async Task<bool> MayWriteAsync(
+        string activity, string target, OutputFile file, CancellationToken cancellationToken)
     {
         if (!IsInput(target))
         {
@@ -39,6 +41,12 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
         if (await FileContent.IsAsync(RealPaths.Of(target), [file], cancellationToken).ConfigureAwait(false))
         {
             return false;
+        }
+
+        if (ProjectFolder.Holds(record.Projects.GetValueOrDefault(activity), target))
+        {
+            // FolderUpdate sets the file aside once the result has arrived.
+            return true;
         }
 
         if (!record.IsPipeline)

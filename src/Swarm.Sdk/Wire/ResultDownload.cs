@@ -235,7 +235,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         DispatchRecord record = DispatchRecord.Read(campaign.Id);
         _files = new ResultFolder(folder, campaign.Id);
         _guard = new InputGuard(record, _files);
-        _update = new FolderUpdate(client, _files, campaign);
+        _update = new FolderUpdate(client, _files, _guard, campaign);
         await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
         if (_update.IsUnrecorded)
         {
@@ -278,7 +278,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         {
             Download download = new(client, $"{campaign}/@{activity.Index}")
             {
-                Guard = _guard,
+                MayWrite = (target, file) => _guard.MayWriteAsync(activity.Name, target, file, cancellationToken),
                 Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
             };
             DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
@@ -328,7 +328,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         results = await MakeRoomAsync(activity, results, cancellationToken).ConfigureAwait(false);
         Download download = new(client, campaign)
         {
-            Guard = _guard,
+            MayWrite = (target, file) => _guard.MayWriteAsync(activity.Name, target, file, cancellationToken),
             Contents = logs.Contents,
             Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
         };

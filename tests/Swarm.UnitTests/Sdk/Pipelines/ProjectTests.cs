@@ -53,6 +53,23 @@ public sealed class ProjectTests : IDisposable
         Assert.Equal([new SavedOutput("", "maps")], flow.Results);
     }
 
+    [Fact]
+    public async Task Only_the_projects_own_step_may_save_a_result_at_one_of_its_files()
+    {
+        Array.ForEach(["p/Snakefile", "p/total.txt"], path => _folder.Write(path));
+        LaunchRequest launch = new() { Results = _folder.PathOf("") };
+        Campaign own = _folder.Start(launch);
+        own.Step("p").Snakemake("../p").Writes("total.txt");
+        Campaign other = _folder.Start(launch);
+        other.Step("flow").Snakemake("../p");
+        other.Step("sum").Bash($"echo 1 > {StepFile.Result("p/total.txt")}");
+
+        Assert.Single((await GraphOf(own)).Activities);
+        Assert.Contains(
+            $"its result would replace '{_folder.PathOf("p/total.txt")}', which is an input of the campaign; give",
+            await RefusalOf(other));
+    }
+
     [Theory]
     [InlineData("reads: FAR/x", "FAR/x")]
     [InlineData("reads: \"FAR/{sample}.fq\"", "FAR/")]
