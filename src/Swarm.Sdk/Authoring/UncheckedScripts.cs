@@ -33,7 +33,7 @@ internal static partial class UncheckedScripts
             return false;
         }
 
-        string code = Inert().Replace(WithoutHereDocuments(script), match => match.Value[0] == '#' ? "" : "_");
+        string code = PlainArithmetic().Replace(CodeOf(script), "_");
         return (Pipe().IsMatch(code) && !code.Contains("pipefail", StringComparison.Ordinal))
             || (!ErrExit().IsMatch(code) && IsSequence(code));
     }
@@ -48,25 +48,13 @@ internal static partial class UncheckedScripts
     private static bool IsShell(string? program) =>
         Path.GetFileName(program) is "sh" or "bash" or "dash" or "ksh" or "zsh";
 
-    private static string WithoutHereDocuments(string script)
+    // The commands in unquoted substitutions and subshells stay.
+    private static string CodeOf(string script) => new ShellScanner(script).Mask(part => part switch
     {
-        List<string> lines = [];
-        string? end = null;
-        foreach (string line in script.Split('\n'))
-        {
-            if (end is null)
-            {
-                lines.Add(line);
-                end = HereDocument().Match(line) is { Success: true } start ? start.Groups[1].Value : null;
-            }
-            else if (line.Trim() == end)
-            {
-                end = null;
-            }
-        }
-
-        return string.Join('\n', lines);
-    }
+        ShellPart.Comment or ShellPart.Document or ShellPart.QuotedDocument => ' ',
+        ShellPart.Arithmetic or ShellPart.Parentheses or ShellPart.Backquotes or ShellPart.Parameter => null,
+        _ => '_',
+    });
 
     // A loop runs its body more than once. Otherwise any command but the last counts, unless it handles its failure.
     private static bool IsSequence(string code)
@@ -77,11 +65,8 @@ internal static partial class UncheckedScripts
             !Harmless().IsMatch(command.Item) && !BranchEnd().IsMatch(commands[command.Index + 1]));
     }
 
-    [GeneratedRegex("""\\[\s\S]|'[^']*'|"(\\[\s\S]|[^"\\])*"|\$\(\([^()]*\)\)|(?<=^|\s)#.*""")]
-    private static partial Regex Inert();
-
-    [GeneratedRegex("""(?<!<)<<-?\s*['"\\]?([A-Za-z_]\w*)""")]
-    private static partial Regex HereDocument();
+    [GeneratedRegex(@"\$\(\([^()]*\)\)")]
+    private static partial Regex PlainArithmetic();
 
     [GeneratedRegex(@"(?<![|>])\|(?!\|)")]
     private static partial Regex Pipe();
