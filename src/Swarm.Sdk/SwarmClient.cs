@@ -34,25 +34,12 @@ public sealed class SwarmClient : IDisposable
     /// <summary>For calls that are not part of the public API.</summary>
     internal FailoverConnection Connection => _link;
 
-    /// <summary>The calls about the log's replicas and backups.</summary>
-    internal PoolClient Pool => new(_link);
-
     internal HealthClient Health => new(_link);
 
     /// <summary>The calls about linked sites.</summary>
     internal SiteClient Sites => new(_link);
 
-    /// <summary>The calls that show and set the scheduling policy.</summary>
-    internal PolicyClient Policy => new(_link);
-
     internal CopiesClient Copies => new(_link);
-
-    internal InvitationClient Invitations => new(_link);
-
-    /// <summary>The calls about workers.</summary>
-    internal WorkerClient Workers => new(_link);
-
-    internal RetentionClient Retention => new(_link);
 
     /// <summary>The calls about triggers.</summary>
     internal TriggerClient Triggers => new(_link);

@@ -8,8 +8,6 @@ using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
-using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Activity;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Cli.Pool;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Agent;
 
@@ -27,7 +27,7 @@ internal static class EvictCommand
         using SwarmClient client = context.Connect();
 
         // Asked first, because the agent that answers may be the one that is evicted.
-        PoolStatus log = await client.Pool.StatusAsync(cancellationToken);
+        PoolStatus log = await PoolStatus.ReadAsync(client, cancellationToken);
         await client.EvictAsync(options.Name, options.Reason ?? "", cancellationToken);
         context.Output.Write(new Report()
             .Field("agent", "agent", options.Name)

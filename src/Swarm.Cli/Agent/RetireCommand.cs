@@ -2,6 +2,7 @@ using System.CommandLine;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Agent;
 
@@ -24,8 +25,21 @@ internal static class RetireCommand
     {
         AgentAddress address = context.Locate(name);
         using SwarmClient client = SwarmClient.Connect([address]);
-        (long bytes, string warning) = await client.Copies.RetireAsync(ShowProgress, cancellationToken);
-        context.Terminal.Warn(warning.Length == 0 ? [] : [$"There are now too few copies of {warning}"]);
+
+        // The stream ends once the agent can be stopped without a loss.
+        V1.RetireProgress last = new();
+        await foreach (V1.RetireProgress now in
+            client.StreamAsync((c, r, o) => c.Retire(r, o), new V1.RetireRequest(), cancellationToken))
+        {
+            if ((now.Running, now.SizeBytes) != (last.Running, last.SizeBytes))
+            {
+                ShowProgress(now.Running, now.SizeBytes);
+            }
+
+            last = now;
+        }
+
+        context.Terminal.Warn(last.Warning.Length == 0 ? [] : [$"There are now too few copies of {last.Warning}"]);
         StopCommand.Options stop = new(name, StopCommand.DefaultGrace, Now: false, WithBroker: false);
         if (await StopCommand.StopAsync(stop, address, context, cancellationToken) is null)
         {
@@ -34,7 +48,7 @@ internal static class RetireCommand
 
         context.Output.Write(new Report()
             .Field("agent", "retired", address.Text)
-            .Field("bytes", "kept by others", Cell.Bytes(bytes))
+            .Field("bytes", "kept by others", Cell.Bytes(last.SizeBytes))
             .WithQuiet(address.Text));
         return ExitCode.Done;
 

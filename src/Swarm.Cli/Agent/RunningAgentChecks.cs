@@ -1,3 +1,4 @@
+using Swarm.Cli.Pool;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -20,7 +21,7 @@ internal static class RunningAgentChecks
             DoctorFinding[] findings =
             [
                 .. ((await client.Health.OfAgentAsync(cancellationToken))?.Findings
-                        ?? (await client.Pool.StatusAsync(cancellationToken)).Findings)
+                        ?? (await PoolStatus.ReadAsync(client, cancellationToken)).Findings)
                     .Select(Of),
             ];
             return copies > 1 && findings.All(one => one.Check is not (LogCopies or "log"))

@@ -5,7 +5,7 @@ using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Ca;
 
@@ -56,7 +56,7 @@ internal static class RevokeCommand
     {
         string folder = Path.GetFullPath(options.Folder ?? new CaFolders(context).Authority);
         PrincipalKind kind = options.IsUser ? PrincipalKind.User : PrincipalKind.Agent;
-        SwarmTrust? swarm = await TrustListPublisher.CatchUpAsync(folder, context, cancellationToken);
+        V1.ExchangeTrustReply? swarm = await TrustListPublisher.CatchUpAsync(folder, context, cancellationToken);
         Dictionary<string, string>? spared = options.KeepEnrolled ? FindSpared(options, swarm) : null;
         Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time, spared);
         if (!options.IsUser && spared is null
@@ -135,7 +135,7 @@ internal static class RevokeCommand
         }
     }
 
-    private static Dictionary<string, string> FindSpared(Options options, SwarmTrust? swarm) =>
+    private static Dictionary<string, string> FindSpared(Options options, V1.ExchangeTrustReply? swarm) =>
         options.IsUser ? throw new FormatException("A user enrols nobody: omit --keep-enrolled.")
         : swarm is null ? throw new SwarmException(
             ErrorCode.PeerUnreachable,

@@ -1,7 +1,7 @@
 using Swarm.Agent.Security.Administration;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Ca;
 
@@ -13,7 +13,7 @@ internal static class TrustListPublisher
 {
     /// <summary>Adds to a CA what another copy of it has signed. Call it before the CA signs.</summary>
     /// <returns>The answer of the selected agent; null if none of the CA's swarm answers.</returns>
-    internal static async Task<SwarmTrust?> CatchUpAsync(
+    internal static async Task<V1.ExchangeTrustReply?> CatchUpAsync(
         string folder, CommandContext context, CancellationToken cancellationToken)
     {
         foreach (string list in FindLocal(context))
@@ -21,7 +21,7 @@ internal static class TrustListPublisher
             Authority.Merge(folder, list, context.Time);
         }
 
-        SwarmTrust? swarm = await TryExchangeAsync("", context, cancellationToken);
+        V1.ExchangeTrustReply? swarm = await TryExchangeAsync("", context, cancellationToken);
         return swarm is not null && Authority.Merge(folder, swarm.List, context.Time) ? swarm : null;
     }
 
@@ -31,7 +31,7 @@ internal static class TrustListPublisher
     {
         IReadOnlyList<string> local =
             Authority.DistributeTrustList(folder, new CaFolders(context).Agents, context.Time);
-        SwarmTrust? swarm = !isReachable ? null
+        V1.ExchangeTrustReply? swarm = !isReachable ? null
             : await TryExchangeAsync(Authority.ReadTrustList(folder, context.Time), context, cancellationToken);
         string[] notified = [.. local.Select(state => Path.GetFileName(state)!).Union(swarm?.Holders ?? [])];
         if (notified.Length == 0)
@@ -49,13 +49,15 @@ internal static class TrustListPublisher
         Authority.FindTrustLists(new CaFolders(context).Agents, context.Locator.UserFolder);
 
     /// <summary>Exchanges lists with the selected agent; null if there is none, or it does not answer.</summary>
-    internal static async Task<SwarmTrust?> TryExchangeAsync(
+    internal static async Task<V1.ExchangeTrustReply?> TryExchangeAsync(
         string list, CommandContext context, CancellationToken cancellationToken)
     {
         try
         {
             using SwarmClient client = context.Silent.Connect();
-            return await client.Pool.ExchangeTrustAsync(list, cancellationToken);
+            V1.ExchangeTrustRequest request = new() { List = list };
+            return await client.Connection
+                .CallAsync((c, r, o) => c.ExchangeTrustAsync(r, o), request, cancellationToken);
         }
         catch (SwarmException failure)
         {

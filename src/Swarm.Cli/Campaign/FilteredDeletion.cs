@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
 using Swarm.Cli.Output;
 using Swarm.Model;
+using Swarm.Protocol;
 using Swarm.Sdk;
-using Finished = Swarm.Sdk.Wire.RetentionClient.Finished;
+using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Campaign;
 
@@ -19,8 +22,7 @@ internal sealed record FilteredDeletion(TimeSpan MinAge, string? Name, ActivityS
         }
 
         using SwarmClient client = context.Connect();
-        IReadOnlyList<Finished> found =
-            await client.Retention.ListFinishedAsync(MinAge, Name ?? "", States, cancellationToken);
+        List<Finished> found = await ListAsync(client, cancellationToken);
         Finished[] chosen = [.. found.Where(one => !one.Summary.IsPinned && !one.IsInUse)];
         ConcurrentDictionary<Finished, string> problems = [];
         ParallelOptions limit =
@@ -50,4 +52,28 @@ internal sealed record FilteredDeletion(TimeSpan MinAge, string? Name, ActivityS
             + (found.Count > chosen.Length ? $" Kept as pinned or in use: {found.Count - chosen.Length}." : ""));
         return problems.IsEmpty ? ExitCode.Done : ExitCode.Failed;
     }
+
+    // The oldest come first.
+    private async Task<List<Finished>> ListAsync(SwarmClient client, CancellationToken cancellationToken)
+    {
+        List<Finished> found = [];
+        V1.ListFinishedRequest request = new()
+        {
+            MinAgeMicros = MinAge.Ticks / TimeSpan.TicksPerMicrosecond,
+            Name = Name ?? "",
+            States = { States.Select(ModelCodec.Encode) },
+        };
+        do
+        {
+            V1.ListFinishedReply page =
+                await client.Connection.CallAsync((c, r, o) => c.ListFinishedAsync(r, o), request, cancellationToken);
+            found.AddRange(
+                page.Campaigns.Select(one => new Finished(CampaignMapper.Of(one.Summary), one.OutputBytes, one.InUse)));
+            request.After = page.Next;
+        }
+        while (request.After > 0);
+        return found;
+    }
+
+    private sealed record Finished(CampaignSummary Summary, long OutputBytes, bool IsInUse);
 }

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Campaign;
 
@@ -28,12 +28,19 @@ internal static class PinCommand
         }
 
         using SwarmClient client = context.Connect();
-        CampaignSummary summary = await client.Retention.PinAsync(campaign, pins, cancellationToken);
+
+        // The signature covers the id.
+        string id = (await SendAsync(new() { Campaign = campaign, DryRun = true })).Id;
+        V1.SignedOrder? order = client.Connection.ProveRequest($"{(pins ? "pin" : "unpin")} {id}");
+        V1.CampaignSummary summary = await SendAsync(new() { Campaign = id, Pinned = pins, Order = order });
         context.Output.Write(new Report()
             .Field("campaign", "campaign", summary.Id)
             .Field("name", "name", summary.Name)
-            .Field("pinned", "pinned", Cell.Of(summary.IsPinned))
+            .Field("pinned", "pinned", Cell.Of(summary.Pinned))
             .WithQuiet(summary.Id));
         return ExitCode.Done;
+
+        Task<V1.CampaignSummary> SendAsync(V1.PinCampaignRequest request) =>
+            client.Connection.CallAsync((c, r, o) => c.PinCampaignAsync(r, o), request, cancellationToken);
     }
 }

@@ -5,7 +5,8 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
-using Limits = Swarm.Sdk.Wire.RetentionClient.Limits;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Campaign;
 
@@ -13,7 +14,6 @@ namespace Swarm.Cli.Campaign;
 internal static class RetentionCommand
 {
     private static readonly TimeSpan s_minAge = TimeSpan.FromDays(7);
-    private static readonly Limits s_off = new(default, 0, default);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -34,20 +34,20 @@ internal static class RetentionCommand
                 maxAge, maxSize, minAge, off, dryRun, yes,
             },
             parsed => (
-                Limits: Complete(
-                    new(parsed.GetValue(maxAge), parsed.GetValue(maxSize), parsed.GetValue(minAge)),
-                    parsed.GetValue(off)),
+                Limits: LimitsOf(
+                    parsed.GetValue(maxAge), parsed.GetValue(maxSize), parsed.GetValue(minAge), parsed.GetValue(off)),
                 IsDryRun: parsed.GetValue(dryRun),
                 IsConfirmed: parsed.GetValue(yes)),
             (options, context, token) =>
                 RunAsync(options.Limits, options.IsDryRun, options.IsConfirmed, context, token));
     }
 
-    private static Limits? Complete(Limits given, bool isOff)
+    // A limit of zero is none. Null asks only for the limits in force.
+    private static V1.RetentionLimits? LimitsOf(TimeSpan maxAge, long maxBytes, TimeSpan minAge, bool isOff)
     {
-        if (given == s_off)
+        if (maxAge == default && maxBytes == 0 && minAge == default)
         {
-            return isOff ? s_off : null;
+            return isOff ? new() : null;
         }
 
         if (isOff)
@@ -55,7 +55,12 @@ internal static class RetentionCommand
             throw new SwarmException(ErrorCode.BadReference, "--off removes all limits. Give either it or limits.");
         }
 
-        return given.MaxBytes > 0 && given.MinAge == default ? given with { MinAge = s_minAge } : given;
+        return new V1.RetentionLimits
+        {
+            MaxAgeMicros = maxAge.Ticks / TimeSpan.TicksPerMicrosecond,
+            MaxBytes = maxBytes,
+            MinAgeMicros = (maxBytes > 0 && minAge == default ? s_minAge : minAge).Ticks / TimeSpan.TicksPerMicrosecond,
+        };
     }
 
     private static long ReadSize(ArgumentResult argument)
@@ -71,32 +76,33 @@ internal static class RetentionCommand
     }
 
     private static async Task<int> RunAsync(
-        Limits? wanted, bool isDryRun, bool isConfirmed, CommandContext context, CancellationToken cancellationToken)
+        V1.RetentionLimits? wanted, bool isDryRun, bool isConfirmed, CommandContext context,
+        CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         if (wanted is not null && !isDryRun)
         {
-            (_, int due, long dueBytes, _) =
-                await client.Retention.LimitAsync(wanted, isDryRun: true, cancellationToken);
-            string warning = $"this retention deletes {Quantities.Count(due, "campaign")} with "
-                + $"{Quantities.Bytes(dueBytes)} of outputs now, which cannot be undone";
-            if (due > 0
+            V1.RetentionReply due = await SendAsync(client, wanted, isDryRun: true, cancellationToken);
+            string warning = $"this retention deletes {Quantities.Count(due.Expired, "campaign")} with "
+                + $"{Quantities.Bytes(due.ExpiredBytes)} of outputs now, which cannot be undone";
+            if (due.Expired > 0
                 && !await DeletionPrompt.ConfirmAsync(warning, isConfirmed, context.Terminal, cancellationToken))
             {
                 return ExitCode.Failed;
             }
         }
 
-        (Limits limits, int count, long bytes, bool isSuspended) =
-            await client.Retention.LimitAsync(wanted, isDryRun, cancellationToken);
-        string state = limits == s_off ? "off" : isSuspended ? "suspended" : "on";
+        V1.RetentionReply reply = await SendAsync(client, wanted, isDryRun, cancellationToken);
+        V1.RetentionLimits limits = reply.Limits;
+        string state = limits is { MaxAgeMicros: 0, MaxBytes: 0, MinAgeMicros: 0 } ? "off"
+            : reply.Suspended ? "suspended" : "on";
         context.Output.Write(new Report()
             .Field("retention", "retention", state)
-            .Field("maxAgeMicros", "max age", Cell.Of(limits.MaxAge))
+            .Field("maxAgeMicros", "max age", Cell.Of(CampaignMapper.Span(limits.MaxAgeMicros)))
             .Field("maxBytes", "max size", Cell.Bytes(limits.MaxBytes))
-            .Field("minAgeMicros", "min age", Cell.Of(limits.MinAge))
-            .Field("expired", "campaigns to delete now", Cell.Of(count))
-            .Field("expiredBytes", "their outputs", Cell.Bytes(bytes))
+            .Field("minAgeMicros", "min age", Cell.Of(CampaignMapper.Span(limits.MinAgeMicros)))
+            .Field("expired", "campaigns to delete now", Cell.Of(reply.Expired))
+            .Field("expiredBytes", "their outputs", Cell.Bytes(reply.ExpiredBytes))
             .WithQuiet(state));
         if (isDryRun)
         {
@@ -104,5 +110,16 @@ internal static class RetentionCommand
         }
 
         return ExitCode.Done;
+    }
+
+    private static Task<V1.RetentionReply> SendAsync(
+        SwarmClient client, V1.RetentionLimits? limits, bool isDryRun, CancellationToken cancellationToken)
+    {
+        V1.RetentionRequest request = new() { Limits = limits, DryRun = isDryRun };
+
+        // The agent could append a signed dry run.
+        request.Order = limits is null || isDryRun ? null : client.Connection.ProveRequest(
+            $"set-retention {limits.MaxAgeMicros} {limits.MaxBytes} {limits.MinAgeMicros}");
+        return client.Connection.CallAsync((c, r, o) => c.RetentionAsync(r, o), request, cancellationToken);
     }
 }

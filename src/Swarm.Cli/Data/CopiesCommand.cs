@@ -2,6 +2,7 @@ using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Data;
 
@@ -29,10 +30,18 @@ internal static class CopiesCommand
             RunAsync);
     }
 
+    /// <summary>Sets the swarm's count unless <paramref name="count"/> is null, and returns the one in force.</summary>
+    internal static async Task<int> CountAsync(SwarmClient client, int? count, CancellationToken cancellationToken)
+    {
+        V1.CopiesRequest request = count is null
+            ? new() : new() { Count = count.Value, Order = client.Connection.ProveRequest($"set-copies {count}") };
+        return (await client.Connection.CallAsync((c, r, o) => c.CopiesAsync(r, o), request, cancellationToken)).Count;
+    }
+
     private static async Task<int> RunAsync(int? count, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        int copies = await client.Copies.CountAsync(count, cancellationToken);
+        int copies = await CountAsync(client, count, cancellationToken);
         context.Output.Write(new Report().Field("copies", "copies", Cell.Of(copies)).WithQuiet($"{copies}"));
         if (count > 1)
         {

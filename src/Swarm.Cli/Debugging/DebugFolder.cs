@@ -2,7 +2,6 @@ using Swarm.Agent.Execution.Recreation;
 using Swarm.Model;
 using Swarm.Plugins.Batch;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Debugging;
 

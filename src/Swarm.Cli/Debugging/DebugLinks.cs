@@ -1,5 +1,3 @@
-using Swarm.Sdk.Views;
-
 namespace Swarm.Cli.Debugging;
 
 /// <summary>Makes paths such as <c>@outputdir/x</c> work in a recreated attempt's scripts, as an agent does.</summary>

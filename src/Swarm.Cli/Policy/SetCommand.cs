@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Policy;
 
@@ -48,17 +48,20 @@ internal static class SetCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        PolicyReport before = await client.Policy.ShowAsync(cancellationToken);
-        PolicyReport.Settings wanted = Merge(options, before);
-        PolicyReport after = await client.Policy.SetAsync(wanted, cancellationToken);
+        V1.PolicyStatus before = await ShowCommand.ReadAsync(client, cancellationToken);
+        V1.PolicySettings wanted = Merge(options, before);
+        V1.SetPolicyRequest request =
+            new() { Settings = wanted, Order = client.Connection.ProveRequest(SignedTextOf(wanted)) };
+        V1.PolicyStatus after =
+            await client.Connection.CallAsync((c, r, o) => c.SetPolicyAsync(r, o), request, cancellationToken);
         context.Output.Write(ShowCommand.ReportOf(after, context.Form));
-        if (after.Current.Name != wanted.Name)
+        if (after.Settings.Name != wanted.Name)
         {
-            context.Terminal.Warn([$"another request has already replaced '{wanted.Name}' by '{after.Current.Name}'"]);
+            context.Terminal.Warn([$"another request has already replaced '{wanted.Name}' by '{after.Settings.Name}'"]);
         }
 
-        if (after.Current is { Name: "llm", Adviser: var adviser } && adviser != after.Agent
-            && (before.Current.Name, before.Current.Adviser) != ("llm", adviser))
+        if (after.Settings is { Name: "llm", Adviser: var adviser } && adviser != after.Agent
+            && (before.Settings.Name, before.Settings.Adviser) != ("llm", adviser))
         {
             context.Terminal.WriteMessage(
                 $"Agent {adviser} calls the model once work waits. If 'swarm policy show' then counts no calls, check "
@@ -70,9 +73,9 @@ internal static class SetCommand
 
     /// <summary>The current settings with the options applied.</summary>
     /// <exception cref="FormatException">The options are invalid, or would have no effect.</exception>
-    internal static PolicyReport.Settings Merge(Options options, PolicyReport before)
+    internal static V1.PolicySettings Merge(Options options, V1.PolicyStatus before)
     {
-        PolicyReport.Settings old = before.Current;
+        V1.PolicySettings old = before.Settings;
         string name = options.Name?.ToLowerInvariant() ?? old.Name;
         bool hasLlmOptions = (options.Objectives ?? options.Adviser) is not null || options.Calls is not null;
         string? problem = options is { Name: null, Weights: null } && !hasLlmOptions
@@ -84,13 +87,20 @@ internal static class SetCommand
             : options.Adviser is { } adviser && !AgentId.TryParse(adviser, out _)
                 ? $"'{Printable.Of(adviser, 60)}' is not an agent's name; 'swarm agent list' shows them."
             : null;
-        return problem is not null ? throw new FormatException(problem) : new PolicyReport.Settings(
-            name,
-            options.Weights is null ? old.Weights : WeightList.Parse(options.Weights),
-            options.Objectives is null ? old.Objectives : OnOneLine(options.Objectives),
-            options.Adviser ?? (name == "llm" && old.Adviser.Length == 0 ? before.Agent : old.Adviser),
-            options.Calls ?? old.CallsPerHour);
+        return problem is not null ? throw new FormatException(problem) : new V1.PolicySettings
+        {
+            Name = name,
+            Weights = { options.Weights is null ? old.Weights.AsEnumerable() : WeightList.Parse(options.Weights) },
+            Objectives = options.Objectives is null ? old.Objectives : OnOneLine(options.Objectives),
+            Adviser = options.Adviser ?? (name == "llm" && old.Adviser.Length == 0 ? before.Agent : old.Adviser),
+            CallsPerHour = options.Calls ?? old.CallsPerHour,
+        };
     }
+
+    /// <summary>The text that the operator signs.</summary>
+    internal static string SignedTextOf(V1.PolicySettings settings) =>
+        $"set-policy {settings.Name} {string.Join(',', settings.Weights)} {settings.CallsPerHour} {settings.Adviser} "
+        + settings.Objectives;
 
     // The text may come from a file, with its byte order mark and line ends.
     private static string OnOneLine(string text) =>

@@ -2,7 +2,8 @@ using System.CommandLine;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Policy;
 
@@ -15,20 +16,24 @@ internal static class ShowCommand
         async (_, context, cancellationToken) =>
         {
             using SwarmClient client = context.Connect();
-            context.Output.Write(ReportOf(await client.Policy.ShowAsync(cancellationToken), context.Form));
+            context.Output.Write(ReportOf(await ReadAsync(client, cancellationToken), context.Form));
             return ExitCode.Done;
         });
 
+    internal static Task<V1.PolicyStatus> ReadAsync(SwarmClient client, CancellationToken cancellationToken) =>
+        client.Connection.CallAsync(
+            (c, r, o) => c.ShowPolicyAsync(r, o), new V1.ShowPolicyRequest(), cancellationToken);
+
     /// <summary>A table has only the parts of the policy in force. JSON always has all.</summary>
-    internal static Report ReportOf(PolicyReport policy, OutputForm form)
+    internal static Report ReportOf(V1.PolicyStatus policy, OutputForm form)
     {
-        PolicyReport.Settings settings = policy.Current;
+        V1.PolicySettings settings = policy.Settings;
         bool Shows(string name) => form != OutputForm.Table || settings.Name == name;
         Report report = new Report()
             .Field("policy", "policy", settings.Name)
-            .Field("setBy", "set by", policy.SetAt is null
+            .Field("setBy", "set by", policy.Revision == 0
                 ? new Cell("", $"nobody: it is 'agreement.policy' of agent {policy.Agent}") : Cell.Of(policy.SetBy))
-            .Field("setMicros", "set at", Cell.Of(policy.SetAt))
+            .Field("setMicros", "set at", Cell.Of(policy.Revision == 0 ? null : CampaignMapper.At(policy.SetMicros)))
             .WithQuiet(settings.Name);
         if (Shows("weighted"))
         {
@@ -44,7 +49,7 @@ internal static class ShowCommand
 
         return !Shows("bandit") ? report : report.Table("estimates", "lowest chances of success", Grid.Of(
             policy.Estimates,
-            new Column<PolicyReport.Estimate>("agent", "agent", one => Cell.Of(one.Agent)),
+            new Column<V1.PolicyStatus.Types.Estimate>("agent", "agent", one => Cell.Of(one.Agent)),
             new("owner", "owner", one => Cell.Of(one.Owner)),
             new("kind", "step", one => Cell.Of(one.Kind)),
             new("runs", "runs", one => Cell.Of(one.Runs), IsNumber: true),
@@ -52,21 +57,21 @@ internal static class ShowCommand
                 one => new Cell((long)one.SuccessPermille, $"{one.SuccessPermille / 10} %"), IsNumber: true)));
     }
 
-    private static void AddAdvice(Report report, PolicyReport policy) => report
-        .Field("objectives", "objectives", policy.Current.Objectives)
-        .Field("adviser", "adviser", policy.Current.Adviser)
-        .Field("callsPerHour", "calls per hour", Cell.Of(policy.Current.CallsPerHour))
-        .Field("nextCallMicros", "budget allows a call", policy.NextCall > TimeSpan.Zero
-            ? new Cell((long)policy.NextCall.TotalMicroseconds, $"in {Quantities.Duration(policy.NextCall)}")
+    private static void AddAdvice(Report report, V1.PolicyStatus policy) => report
+        .Field("objectives", "objectives", policy.Settings.Objectives)
+        .Field("adviser", "adviser", policy.Settings.Adviser)
+        .Field("callsPerHour", "calls per hour", Cell.Of(policy.Settings.CallsPerHour))
+        .Field("nextCallMicros", "budget allows a call", policy.NextCallMicros > 0
+            ? new Cell(policy.NextCallMicros, $"in {Quantities.Duration(CampaignMapper.Span(policy.NextCallMicros))}")
             : new Cell(0L, "now"))
         .Field("answers", "answers", Cell.Of(policy.Answers))
         .Field("fallbacks", "fallbacks", Cell.Of(policy.Fallbacks))
         .Field("problem", "last call", Cell.Of(policy.Problem, Tone.Bad))
         .Table("decisions", "recent decisions", Grid.Of(
             policy.Decisions,
-            new Column<PolicyReport.Decision>("campaign", "campaign", one => Cell.Id(one.Campaign)),
-            new("activity", "activity", one => Cell.Of(one.Activity)),
-            new("action", "action", one => Cell.Of(one.Action)),
-            new("ageMicros", "age", one => Cell.Of(one.Age), IsNumber: true),
-            new("reason", "reason", one => Cell.Reason(one.Reason))));
+            new Column<V1.PolicyStatus.Types.Decision>("campaign", "campaign", one => Cell.Id(one.Advice.CampaignId)),
+            new("activity", "activity", one => Cell.Of(one.ActivityName)),
+            new("action", "action", one => Cell.Of(one.Advice.Action)),
+            new("ageMicros", "age", one => Cell.Of(CampaignMapper.Span(one.AgeMicros)), IsNumber: true),
+            new("reason", "reason", one => Cell.Reason(one.Advice.Reason))));
 }

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using Grpc.Core;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Pool;
 
@@ -52,8 +55,15 @@ internal static class BackupCommand
 
         // An earlier backup of the same name is replaced only by a complete one.
         bool isReplaced = file.Exists;
-        await DurableFile.ReplaceAsync(file.FullName, draft => client.Pool.BackupAsync(draft, cancellationToken));
-        if (await client.Pool.StatusAsync(cancellationToken) is { IsReplicated: true, IsAvailable: false })
+        await DurableFile.ReplaceAsync(file.FullName, async draft =>
+        {
+            await foreach (V1.BackupChunk chunk in
+                client.StreamAsync((c, r, o) => c.Backup(r, o), new V1.BackupRequest(), cancellationToken))
+            {
+                await draft.WriteAsync(chunk.Content.Memory, cancellationToken);
+            }
+        });
+        if (await PoolStatus.ReadAsync(client, cancellationToken) is { IsReplicated: true, IsAvailable: false })
         {
             context.Terminal.WriteMessage(
                 "Warning: the log has no leader, so this is one replica's copy, which may lack the newest entries. If "
@@ -83,14 +93,33 @@ internal static class BackupCommand
 
         using SwarmClient client = context.Connect();
         await using FileStream backup = file.OpenRead();
-        (long lastSequence, string previousLog) = await client.Pool.RestoreAsync(backup, force, cancellationToken);
+        V1.RestoreReply restored = await UploadAsync(client, backup, force, cancellationToken);
         context.Output.Write(new Report()
-            .Field("lastSequence", "entries", Cell.Of(lastSequence))
-            .Field("previousLog", "previous log saved as", previousLog)
-            .WithQuiet($"{lastSequence}"));
+            .Field("lastSequence", "entries", Cell.Of(restored.LastSequence))
+            .Field("previousLog", "previous log saved as", restored.PreviousLog)
+            .WithQuiet($"{restored.LastSequence}"));
         context.Terminal.WriteMessage(
             "The agents exit because their log has changed. Start them again, unless systemd does. Then 'swarm pool "
             + "lost' lists what was submitted after the backup.");
         return ExitCode.Done;
+    }
+
+    private static async Task<V1.RestoreReply> UploadAsync(
+        SwarmClient client, Stream backup, bool force, CancellationToken cancellationToken)
+    {
+        // An upload does not fail over, so this call selects an agent that answers.
+        await PoolStatus.ReadAsync(client, cancellationToken);
+        using AsyncClientStreamingCall<V1.BackupChunk, V1.RestoreReply> call =
+            client.Connection.ForUploads(client.Connection.CurrentIndex).Restore(cancellationToken: cancellationToken);
+        try
+        {
+            return await Upload.RunAsync(
+                call, backup, bytes => new V1.BackupChunk { Content = bytes, Force = force }, cancellationToken);
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw RpcErrors.Of(failure, client.Agent);
+        }
     }
 }

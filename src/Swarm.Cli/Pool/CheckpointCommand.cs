@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Protocol;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Pool;
 
@@ -14,10 +15,11 @@ internal static class CheckpointCommand
         async (_, context, cancellationToken) =>
         {
             using SwarmClient client = context.Connect();
-            PoolStatus.StableCheckpoint taken = await client.Pool.TakeCheckpointAsync(cancellationToken);
+            V1.StableCheckpoint taken = await client.Connection
+                .CallAsync((c, r, o) => c.TakeCheckpointAsync(r, o), new V1.TakeCheckpointRequest(), cancellationToken);
             context.Output.Write(new Report()
                 .Field("sequence", "stable at entry", Cell.Of(taken.Sequence))
-                .Field("digest", "digest", taken.Digest.ToString())
+                .Field("digest", "digest", ModelCodec.Decode(taken.Digest).ToString())
                 .WithQuiet($"{taken.Sequence}"));
             return ExitCode.Done;
         });

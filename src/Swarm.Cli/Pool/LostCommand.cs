@@ -2,7 +2,8 @@ using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Pool;
 
@@ -36,10 +37,10 @@ internal static class LostCommand
         }
 
         using SwarmClient client = context.Connect();
-        LostReport report = await client.Pool.ListLostFoldersAsync(cancellationToken);
+        V1.LostReply report = await SendAsync(client, new() { Folders = true }, cancellationToken);
         context.Output.Write(Report.OfList(Grid.Of(
             report.Folders,
-            new Column<LostReport.Folder>("path", "path", one => Cell.Of(one.Path), Rank: Rank.Whole),
+            new Column<V1.LostFolder>("path", "path", one => Cell.Of(one.Path), Rank: Rank.Whole),
             new("agent", "agent", one => Cell.Of(one.Agent), Rank: Rank.Whole))));
         WarnOfAbsent(report, context);
         context.Terminal.WriteMessage(report.Folders.Count == 0
@@ -48,36 +49,42 @@ internal static class LostCommand
         return report.Problems.Count > 0 ? ExitCode.Failed : ExitCode.Done;
     }
 
-    private static void WarnOfAbsent(LostReport report, CommandContext context) => context.Terminal.Warn(
+    private static void WarnOfAbsent(V1.LostReply report, CommandContext context) => context.Terminal.Warn(
         report.Problems.Select(why => $"a member was left out, so repeat this later: {Printable.Of(why, 600)}"));
 
     private static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        LostReport report = await client.Pool.ListLostAsync(cancellationToken);
-        IReadOnlyList<LostReport.Submission> meant =
-            options.Ids.Count == 0 ? report.Lost : [.. options.Ids.SelectMany(id => Find(id, report)).Distinct()];
+        V1.LostReply report = await SendAsync(client, new(), cancellationToken);
+        List<V1.LostSubmission> meant =
+            options.Ids.Count == 0 ? [.. report.Lost] : [.. options.Ids.SelectMany(id => Find(id, report)).Distinct()];
         bool forgets = options.Forget && meant.Count > 0;
-        report = forgets
-            ? await client.Pool.ForgetLostAsync([.. meant.Select(one => one.Id)], cancellationToken)
-            : report with { Lost = meant };
+        if (forgets)
+        {
+            V1.LostRequest request = new() { Forget = { meant.Select(one => one.Id) } };
+            request.Order = client.Connection.ProveRequest($"forget {string.Join(' ', request.Forget)}");
+            report = await SendAsync(client, request, cancellationToken);
+        }
+
+        List<V1.LostSubmission> shown = forgets ? [.. report.Lost] : meant;
         context.Output.Write(Report.OfList(Grid.Of(
-            report.Lost,
-            new Column<LostReport.Submission>("id", "id", one => Cell.Of(one.Id), Rank: Rank.Whole),
+            shown,
+            new Column<V1.LostSubmission>("id", "id", one => Cell.Of(one.Id), Rank: Rank.Whole),
             new("kind", "kind", one => Cell.Of(one.IsTrigger ? "trigger" : "campaign"), Rank: Rank.High),
             new("name", "name", one => Cell.Of(one.Name), Rank: Rank.High),
             new("owner", "owner", one => Cell.Of(one.Owner), Rank: Rank.High),
-            new("submittedMicros", "submitted", one => Cell.Of((DateTimeOffset?)one.Submitted), Rank: Rank.High))));
+            new("submittedMicros", "submitted", one => Cell.Of(CampaignMapper.At(one.AcceptedMicros)),
+                Rank: Rank.High))));
         WarnOfAbsent(report, context);
-        int left = meant.Count - report.Lost.Count;
+        int left = meant.Count - shown.Count;
         context.Terminal.WriteMessage(
             meant.Count == 0 ? "No running member knows of a lost campaign or trigger."
             : !forgets ? "Their activities may have run. Submit again what you need, with a new id if the old one is "
                 + "taken. Then repeat this with --forget."
-            : left > 0 ? $"Forgot {report.Lost.Count} of {meant.Count}. Only their owners or an operator can forget "
+            : left > 0 ? $"Forgot {shown.Count} of {meant.Count}. Only their owners or an operator can forget "
                 + "those of other users."
-            : $"Forgot {report.Lost.Count}.");
+            : $"Forgot {shown.Count}.");
         if (!forgets && meant.Any(one => one.IsTrigger))
         {
             context.Terminal.WriteMessage(
@@ -88,7 +95,11 @@ internal static class LostCommand
         return report.Problems.Count > 0 || (left > 0 && options.Ids.Count > 0) ? ExitCode.Failed : ExitCode.Done;
     }
 
-    private static LostReport.Submission[] Find(string id, LostReport report) =>
+    private static Task<V1.LostReply> SendAsync(
+        SwarmClient client, V1.LostRequest request, CancellationToken cancellationToken) =>
+        client.Connection.CallAsync((c, r, o) => c.LostSubmissionsAsync(r, o), request, cancellationToken);
+
+    private static V1.LostSubmission[] Find(string id, V1.LostReply report) =>
         report.Lost.Where(one => one.Id == id).ToArray() is [_, ..] found ? found
         : throw new SwarmException(
             ErrorCode.UnknownCampaign, $"'{Printable.Of(id, 60)}' is not an id that 'swarm pool lost' lists.");

@@ -3,7 +3,7 @@ using Swarm.Agent.Security.Administration;
 using Swarm.Cli.Ca;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Pool;
 
@@ -56,6 +56,29 @@ internal static class ReplicateCommand
             parsed => status => Replace(status, parsed.GetRequiredValue(old), parsed.GetRequiredValue(next)));
     }
 
+    /// <summary>Orders the broker's host to replicate the log when three trusted hosts are members.</summary>
+    internal static async Task AutomateAsync(SwarmClient client, string host, CancellationToken cancellationToken)
+    {
+        if (!(await PoolStatus.ReadAsync(client, cancellationToken)).IsAutomatic)
+        {
+            await ChangeAsync(client, [host], isAutomatic: true, cancellationToken);
+        }
+    }
+
+    // Returns null if the agents are the replicas already.
+    private static async Task<PoolStatus.Change?> ChangeAsync(
+        SwarmClient client, string[] agents, bool isAutomatic, CancellationToken cancellationToken)
+    {
+        V1.ChangeReplicasRequest request = new()
+        {
+            Agents = { agents },
+            IsAutomatic = isAutomatic,
+            Order = client.Connection.ProveRequest($"replicate {string.Join(' ', agents)}"),
+        };
+        return PoolStatus.ChangeOf(
+            await client.Connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken));
+    }
+
     private static Command Bind(
         CommandBinder binder, Command command, Func<ParseResult, Func<PoolStatus, string[]>> agents)
     {
@@ -87,22 +110,22 @@ internal static class ReplicateCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+        PoolStatus status = await PoolStatus.ReadAsync(client, cancellationToken);
         string[] agents = options.Agents(status);
         if (agents.Length == 0)
         {
-            await client.Pool.AutomateAsync(status.Copies is [var host, ..] ? host.Agent : "", cancellationToken);
-            context.Output.Write(StatusCommand.ReportOf(await client.Pool.StatusAsync(cancellationToken)));
+            await AutomateAsync(client, status.Copies is [var host, ..] ? host.Agent : "", cancellationToken);
+            context.Output.Write(StatusCommand.ReportOf(await PoolStatus.ReadAsync(client, cancellationToken)));
             return ExitCode.Done;
         }
 
         string[] retired = [.. status.Copies.Select(copy => copy.Agent).Except(agents)];
         PoolStatus.Change? change =
             status.Pending is { Problem: "" } running && running.Agents.Order().SequenceEqual(agents.Order())
-            ? running : await client.Pool.ChangeAsync(agents, cancellationToken);
+            ? running : await ChangeAsync(client, agents, isAutomatic: false, cancellationToken);
         if (change is not null)
         {
-            if (status.HasOperatorCa)
+            if (status.Reply.HasOperatorCa)
             {
                 status = await FollowAsync(client, change, untilOffered: true, context.Time, cancellationToken);
                 await GrantEarlyAsync(client, status, options, context, cancellationToken);
@@ -115,10 +138,10 @@ internal static class ReplicateCommand
         }
         else
         {
-            status = await client.Pool.StatusAsync(cancellationToken);
+            status = await PoolStatus.ReadAsync(client, cancellationToken);
         }
 
-        if (status.HasOperatorCa)
+        if (status.Reply.HasOperatorCa)
         {
             await GrantAsync(client, status, options, context, cancellationToken);
             context.Terminal.WriteMessage(retired.Select(name => $"If {name} is gone for good, run 'swarm agent evict "
@@ -154,7 +177,7 @@ internal static class ReplicateCommand
         long availableAt = began;
         while (true)
         {
-            PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+            PoolStatus status = await PoolStatus.ReadAsync(client, cancellationToken);
             if (status is { Pending: null, IsAvailable: true, IsReplicated: true }
                 && status.Copies.Select(copy => copy.Agent).Order().SequenceEqual(change.Agents.Order()))
             {
@@ -212,12 +235,14 @@ internal static class ReplicateCommand
         await TrustListPublisher.CatchUpAsync(authority, context, cancellationToken);
         foreach (PoolStatus.Copy copy in status.Copies)
         {
-            if (copy.IssuerGrant is { } wanted)
+            if (copy.Replica.DelegationProof is { } proof)
             {
                 string certificate = await IssuerGrantRequests.GrantAsync(
-                    authority, copy.Agent, wanted.Request, wanted.Certificates, wanted.Signature, options.IssuerGrant,
+                    authority, copy.Agent, copy.Replica.DelegationRequest.ToByteArray(),
+                    [.. proof.Certificates.Select(one => one.Memory)], proof.Signature.Memory, options.IssuerGrant,
                     context.Time, cancellationToken);
-                await client.Pool.GrantAsync(certificate, cancellationToken);
+                V1.GrantDelegationRequest grant = new() { Certificate = certificate };
+                await client.Connection.CallAsync((c, r, o) => c.GrantDelegationAsync(r, o), grant, cancellationToken);
             }
         }
 

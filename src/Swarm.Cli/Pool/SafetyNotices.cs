@@ -21,7 +21,7 @@ internal static class SafetyNotices
         bool isAnnounced = false;
         while (true)
         {
-            PoolStatus log = await client.Pool.StatusAsync(cancellationToken);
+            PoolStatus log = await PoolStatus.ReadAsync(client, cancellationToken);
             IReadOnlyList<HealthReport.Finding> findings =
                 (await client.Health.OfAgentAsync(cancellationToken))?.Findings ?? [];
             TimeSpan waited = context.Time.GetElapsedTime(began);

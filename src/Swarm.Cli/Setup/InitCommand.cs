@@ -4,6 +4,8 @@ using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Ca;
+using Swarm.Cli.Data;
+using Swarm.Cli.Pool;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -53,7 +55,7 @@ internal static class InitCommand
         await KeepCopiesAsync(client, context, cancellationToken);
         if (setup.Options.Pool.Url is null)
         {
-            await client.Pool.AutomateAsync(name, cancellationToken);
+            await ReplicateCommand.AutomateAsync(client, name, cancellationToken);
         }
 
         context.Output.Write(
@@ -64,7 +66,7 @@ internal static class InitCommand
             "Add any other host:                swarm invite NAME",
             "Add a colleague:                   swarm invite NAME --user",
         ]);
-        await Pool.SafetyNotices.WriteAsync(client, name, isTrusted: true, context, cancellationToken);
+        await SafetyNotices.WriteAsync(client, name, isTrusted: true, context, cancellationToken);
         return ExitCode.Done;
     }
 
@@ -72,10 +74,10 @@ internal static class InitCommand
     private static async Task KeepCopiesAsync(
         SwarmClient client, CommandContext context, CancellationToken cancellationToken)
     {
-        if (!(await client.Pool.StatusAsync(cancellationToken)).IsAutomatic
-            && await client.Copies.CountAsync(null, cancellationToken) == 1)
+        if (!(await PoolStatus.ReadAsync(client, cancellationToken)).IsAutomatic
+            && await CopiesCommand.CountAsync(client, null, cancellationToken) == 1)
         {
-            await client.Copies.CountAsync(ActivitySpec.UsualCopies, cancellationToken);
+            await CopiesCommand.CountAsync(client, ActivitySpec.UsualCopies, cancellationToken);
             context.Terminal.WriteMessage(
                 "Results will be kept on two hosts once a second one has room. 'swarm data copies 1' turns that off.");
         }

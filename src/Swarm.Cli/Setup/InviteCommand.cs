@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Google.Protobuf;
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
@@ -6,9 +7,11 @@ using Swarm.Agent.Security.Users;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Ca;
 using Swarm.Cli.Output;
+using Swarm.Cli.Pool;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Setup;
 
@@ -74,11 +77,23 @@ internal static class InviteCommand
         byte[] check = options.IsUser ? [] : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
         Inviter inviter = new(context.Locator.UserFolder, authority, context.Time);
         (string text, Digest hash, byte[] parcel) = await inviter.InviteAsync(request, check, cancellationToken);
-        await client.Invitations.KeepAsync(
-            CaOptions.Of(options.Kind).Text, options.Name, hash, parcel, options.Valid, cancellationToken);
+        V1.KeepInvitationRequest invitation = new()
+        {
+            Kind = CaOptions.Of(options.Kind).Text,
+            Name = options.Name,
+            TokenHash = hash.ToString(),
+            Parcel = ByteString.CopyFrom(parcel),
+            ValidMicros = (long)options.Valid.TotalMicroseconds,
+        };
+        await KeepAsync(client, invitation, cancellationToken);
         Print(text, issuer, options, context);
         return ExitCode.Done;
     }
+
+    // An empty request only asks for the agent's name and address, which it gives if it is an issuer.
+    private static Task<V1.KeepInvitationReply> KeepAsync(
+        SwarmClient client, V1.KeepInvitationRequest request, CancellationToken cancellationToken) =>
+        client.Connection.CallAsync((c, r, o) => c.KeepInvitationAsync(r, o), request, cancellationToken);
 
     // The invitation is the only line of output, so that it can be piped or copied.
     private static void Print(string text, string issuer, Options options, CommandContext context)
@@ -112,7 +127,7 @@ internal static class InviteCommand
         using SwarmClient client = SwarmClient.Connect(selected);
         AgentEntry[] members = [.. (await client.AgentsAsync(all: false, cancellationToken)).Agents
             .Where(agent => agent.State is "self" or "member")];
-        string[] hosts = [.. (await client.Pool.StatusAsync(cancellationToken)).Copies.Select(copy => copy.Agent)];
+        string[] hosts = [.. (await PoolStatus.ReadAsync(client, cancellationToken)).Copies.Select(copy => copy.Agent)];
         RequireUnused(options, members, hosts, context);
         foreach (AgentAddress address in members.Where(agent => HostPort.Read(agent.Endpoint) is not null)
             .OrderBy(agent => !hosts.Contains(agent.Agent)).ThenBy(agent => agent.Incarnation).Take(MaxAsked)
@@ -122,9 +137,9 @@ internal static class InviteCommand
             try
             {
                 using SwarmClient asked = SwarmClient.Connect([address]);
-                if (await asked.Invitations.AskIssuerAsync(cancellationToken) is var (name, endpoint))
+                if (await KeepAsync(asked, new(), cancellationToken) is { Issuer.Length: > 0 } reply)
                 {
-                    return (address, name, endpoint);
+                    return (address, reply.Issuer, reply.Endpoint);
                 }
             }
             catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable)

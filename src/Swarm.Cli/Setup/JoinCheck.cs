@@ -1,6 +1,9 @@
+using Google.Protobuf;
 using Swarm.Model;
+using Swarm.Protocol;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Setup;
 
@@ -26,7 +29,14 @@ internal static class JoinCheck
         Sdk.Activity answer =
             Step("answer", host, "tac sent > answer").Reads(send.Output).Writes("answer").Intermediate();
         Step("compare", issuer, "[ \"$(tac answer)\" = \"$(cat sent)\" ]").Reads(send.Output, answer.Output);
-        return client.Invitations.Sign((await campaign.FreezeAsync(client, cancellationToken)).Bytes.Span);
+        ReadOnlyMemory<byte> bytes = (await campaign.FreezeAsync(client, cancellationToken)).Bytes;
+
+        // Anybody can submit this request, once.
+        return new V1.SubmitRequest
+        {
+            Campaign = ByteString.CopyFrom(bytes.Span),
+            Proof = client.Connection.Prove(Digest.Of(bytes.Span)),
+        }.ToByteArray();
     }
 
     /// <summary>Runs it, and says how it went. Returns whether it has passed; null if that is unknown.</summary>
@@ -35,7 +45,9 @@ internal static class JoinCheck
     {
         try
         {
-            string id = await client.Invitations.SubmitAsync(signed, cancellationToken);
+            V1.SubmitRequest request = WireParser.Parse(V1.SubmitRequest.Parser, signed.ToArray());
+            string id = (await client.Connection
+                .CallAsync((c, r, o) => c.SubmitAsync(r, o), request, cancellationToken)).CampaignId;
             context.Terminal.WriteMessage("Testing this host with a small campaign, which may wait for a free core.");
             long began = context.Time.GetTimestamp();
             CampaignSummary summary;

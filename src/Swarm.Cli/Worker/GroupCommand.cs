@@ -2,8 +2,10 @@ using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 using static Swarm.Cli.Worker.StartOptions;
+using V1 = Swarm.Protocol.V1;
+using Verb = Swarm.Protocol.V1.ChangeWorkerGroupRequest.Types.Verb;
 
 namespace Swarm.Cli.Worker;
 
@@ -45,17 +47,16 @@ internal sealed class GroupCommand
     internal static Command CreateRemove(CommandBinder binder) =>
         new GroupCommand().Create(binder, "remove", "Remove a group. Its running attempts finish first");
 
-    internal static Grid GridOf(IReadOnlyList<WorkerGroupSettings> groups) => Grid.Of(
+    internal static Grid GridOf(IReadOnlyList<V1.WorkerGroupSettings> groups) => Grid.Of(
         groups,
-        new Column<WorkerGroupSettings>("group", "group", one => Cell.Of(one.Name)),
+        new Column<V1.WorkerGroupSettings>("group", "group", one => Cell.Of(one.Name)),
         new("by", "by", one => Cell.Of(one.By)),
-        new("nodes", "nodes", one => Cell.Of(one.Nodes ?? 0), IsNumber: true),
-        new("resources", "each", one => Cell.Of(
-            new Resources(1000 * (one.Cores ?? 0), (one.MemoryMib ?? 0) << 20, one.Gpus ?? 0))),
-        new("walltimeMicros", "walltime", one => Cell.Of(one.Walltime ?? default), IsNumber: true),
-        new("min", "min", one => Cell.Of(one.Min ?? 0), IsNumber: true),
-        new("max", "max", one => Cell.Of(one.Max ?? 0), IsNumber: true),
-        new("idleMicros", "idle", one => Cell.Of(one.Idle ?? default), IsNumber: true),
+        new("nodes", "nodes", one => Cell.Of(one.Nodes), IsNumber: true),
+        new("resources", "each", one => Cell.Of(new Resources(1000 * one.Cores, one.MemoryMib << 20, one.Gpus))),
+        new("walltimeMicros", "walltime", one => Cell.Of(CampaignMapper.Span(one.WalltimeMicros)), IsNumber: true),
+        new("min", "min", one => Cell.Of(one.Min), IsNumber: true),
+        new("max", "max", one => Cell.Of(one.Max), IsNumber: true),
+        new("idleMicros", "idle", one => Cell.Of(CampaignMapper.Span(one.IdleMicros)), IsNumber: true),
         new("with", "with", one => Cell.Of(one.With)),
         new("exclude", groups.Any(one => one.Exclude is [_, ..]) ? "exclude" : "", one => Cell.Of(one.Exclude)));
 
@@ -71,27 +72,62 @@ internal sealed class GroupCommand
         return binder.Bind(command, Read, async (change, context, cancellationToken) =>
         {
             using SwarmClient client = context.Connect();
-            (WorkerGroupSettings group, IReadOnlyList<string> notes) =
-                await client.Workers.ChangeGroupAsync(verb, change, cancellationToken);
+            V1.ChangeWorkerGroupRequest request =
+                new() { Verb = Enum.Parse<Verb>(verb, ignoreCase: true), Settings = change };
+            V1.ChangeWorkerGroupReply reply = await client.Connection
+                .CallAsync((c, r, o) => c.ChangeWorkerGroupAsync(r, o), request, limit: null, cancellationToken);
+            V1.WorkerGroupSettings group = reply.Settings;
             Report report = verb == "remove" ? new Report().Field("removed", "removed", group.Name)
                 : new Report().Table("settings", "", GridOf([group]));
             context.Output.Write(report.WithQuiet(group.Name));
-            context.Terminal.WriteMessage(notes);
+            context.Terminal.WriteMessage(reply.Notes);
             return ExitCode.Done;
         });
     }
 
-    private WorkerGroupSettings Read(ParseResult parsed)
+    private V1.WorkerGroupSettings Read(ParseResult parsed)
     {
         int? Count(Option<string?> option) => NumberIn(parsed, option, 0, 10_000);
         string[] with = parsed.GetValue(_with) ?? [];
-        return !with.All(option => option.IndexOf('=') > 0)
-            ? throw new FormatException("--with takes KEY=VALUE, such as partition=gpu or exclusive=true.")
-            : new WorkerGroupSettings(
-                parsed.GetRequiredValue(_name), parsed.GetValue(_by), Count(_cores), MemoryIn(parsed), Count(_gpus),
-                Count(_nodes), Count(_min), Count(_max), WalltimeIn(parsed), DurationIn(parsed, _idle), with,
-                parsed.GetValue(_launcher), parsed.GetValue(_owner), parsed.GetValue(_secrets), parsed.GetValue(_kept),
-                parsed.GetValue(_exclude));
+        if (!with.All(option => option.IndexOf('=') > 0))
+        {
+            throw new FormatException("--with takes KEY=VALUE, such as partition=gpu or exclusive=true.");
+        }
+
+        // A field that is not set keeps its value.
+        V1.WorkerGroupSettings change = new() { Name = parsed.GetRequiredValue(_name), With = { with } };
+        IfGiven(parsed.GetValue(_by), value => change.By = value);
+        IfGiven(Count(_cores), value => change.Cores = value);
+        IfGiven(MemoryIn(parsed), value => change.MemoryMib = value);
+        IfGiven(Count(_gpus), value => change.Gpus = value);
+        IfGiven(Count(_nodes), value => change.Nodes = value);
+        IfGiven(Count(_min), value => change.Min = value);
+        IfGiven(Count(_max), value => change.Max = value);
+        IfGiven(WalltimeIn(parsed), value => change.WalltimeMicros = (long)value.TotalMicroseconds);
+        IfGiven(DurationIn(parsed, _idle), value => change.IdleMicros = (long)value.TotalMicroseconds);
+        IfGiven(parsed.GetValue(_launcher), value => change.Launcher = value);
+        IfGiven(parsed.GetValue(_owner), value => change.Owner = value);
+        IfGiven(parsed.GetValue(_secrets), value => change.Secrets = value);
+        IfGiven(parsed.GetValue(_kept), value => change.KeptData = value);
+        IfGiven(parsed.GetValue(_exclude), value => change.Exclude = value);
+        return change;
+    }
+
+    private static void IfGiven(string? text, Action<string> assign)
+    {
+        if (text is not null)
+        {
+            assign(text);
+        }
+    }
+
+    private static void IfGiven<T>(T? value, Action<T> assign)
+        where T : struct
+    {
+        if (value is { } given)
+        {
+            assign(given);
+        }
     }
 
     // Slurm's 30 and 30:00 are minutes, but other batch systems read them differently.

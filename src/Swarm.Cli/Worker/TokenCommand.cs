@@ -3,6 +3,7 @@ using Swarm.Cli.Ca;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Worker;
 
@@ -39,7 +40,7 @@ internal static class TokenCommand
             async (name, context, cancellationToken) =>
             {
                 using SwarmClient client = context.Connect();
-                await client.Workers.RevokeAsync(name, cancellationToken);
+                await SendAsync(client, new() { Revoke = name }, cancellationToken);
                 context.Output.Write(new Report().Field("revoked", "revoked", name).WithQuiet(name));
                 return ExitCode.Done;
             });
@@ -54,11 +55,17 @@ internal static class TokenCommand
         }
 
         using SwarmClient client = context.Connect();
-        (string id, string token, string address) =
-            await client.Workers.NewTokenAsync(options.Group, options.Owner ?? "", options.Valid, cancellationToken);
+        V1.WorkerTokenRequest request = new()
+        {
+            Group = options.Group,
+            Owner = options.Owner ?? "",
+            ValidMicros = (long)options.Valid.TotalMicroseconds,
+        };
+        V1.WorkerTokenReply made = await SendAsync(client, request, cancellationToken);
+        (string id, string token, string address) = (made.Id, made.Token, made.Address);
         if (options.File is { } path && TryWrite(path, token) is { } problem)
         {
-            await client.Workers.RevokeAsync(id, cancellationToken);
+            await SendAsync(client, new() { Revoke = id }, cancellationToken);
             throw new FormatException($"{problem} Name a new file with --to.");
         }
 
@@ -76,6 +83,10 @@ internal static class TokenCommand
 
         return ExitCode.Done;
     }
+
+    private static Task<V1.WorkerTokenReply> SendAsync(
+        SwarmClient client, V1.WorkerTokenRequest request, CancellationToken cancellationToken) =>
+        client.Connection.CallAsync((c, r, o) => c.WorkerTokenAsync(r, o), request, cancellationToken);
 
     private static string? TryWrite(string path, string token)
     {

@@ -14,7 +14,7 @@ public sealed record SwarmModel(
     public IReadOnlyList<AgentEntry> Members { get; } =
         [.. Roster.Agents.Where(agent => agent.State is "self" or "member" or "suspected")];
 
-    internal IReadOnlyList<WorkerReport.Group> Workers { get; init; } = [];
+    internal IReadOnlyList<HealthReport.WorkerGroup> Workers { get; init; } = [];
 
     internal NetworkReport Network { get; init; } = NetworkReport.Empty;
 

@@ -5,5 +5,5 @@ namespace Swarm.Dashboard.Pages;
 /// <summary>The model of the workers' card. A component's parameter must be public, which the groups are not.</summary>
 public sealed class WorkerGroups
 {
-    internal IReadOnlyList<WorkerReport.Group> All { get; init; } = [];
+    internal IReadOnlyList<HealthReport.WorkerGroup> All { get; init; } = [];
 }

@@ -6,7 +6,7 @@ namespace Swarm.Sdk.Views;
 internal sealed record HealthReport(IReadOnlyList<HealthReport.Finding> Findings, int Members)
 {
     /// <summary>The worker groups of the members that were checked.</summary>
-    internal IReadOnlyList<WorkerReport.Group> Workers { get; init; } = [];
+    internal IReadOnlyList<WorkerGroup> Workers { get; init; } = [];
 
     internal IReadOnlyList<Finding> Problems => [.. Findings.Where(one => !one.IsNote)];
 
@@ -19,4 +19,9 @@ internal sealed record HealthReport(IReadOnlyList<HealthReport.Finding> Findings
     {
         public override string ToString() => $"{What}{(What.Contains(": ") ? ';' : ':')} {Remedy}";
     }
+
+    /// <summary>The load of a worker group, as in worker.proto.</summary>
+    internal sealed record WorkerGroup(
+        string Agent, string Name, int Workers, double Cores, double BusyCores, int PendingAllocations,
+        double UsedCoreHours, double IdleCoreHours, double LostCoreHours, bool IsWorkersOnly = false);
 }

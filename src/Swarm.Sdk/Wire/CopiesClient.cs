@@ -1,9 +1,8 @@
-using Grpc.Core;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>The calls about copies of results: their count, missing results, and retiring an agent.</summary>
+/// <summary>Finds the results of which no running agent has a copy.</summary>
 internal sealed class CopiesClient(FailoverConnection connection)
 {
     private const int MaxNamed = 1000;
@@ -54,44 +53,5 @@ internal sealed class CopiesClient(FailoverConnection connection)
             ? string.Join(' ', lines.Select(line => $"{char.ToUpperInvariant(line[0])}{line[1..]}."))
             : "Start the agents that are down ('swarm agent list --all') and fetch again, or remake the outputs with "
                 + "'swarm campaign retry'.";
-    }
-
-    /// <summary>Sets the swarm's count unless <paramref name="count"/> is null, and returns the one in force.</summary>
-    internal async Task<int> CountAsync(int? count, CancellationToken cancellationToken)
-    {
-        CopiesRequest request = count is null
-            ? new() : new() { Count = count.Value, Order = connection.ProveRequest($"set-copies {count}") };
-        return (await connection.CallAsync((c, r, o) => c.CopiesAsync(r, o), request, cancellationToken)
-            .ConfigureAwait(false)).Count;
-    }
-
-    /// <summary>Lets the agent move what only it holds, and returns once it can be stopped without a loss.</summary>
-    /// <param name="onProgress">Gets the number of running activities, and the size of what has to move.</param>
-    /// <param name="cancellationToken">Cancels the move; the agent stays drained.</param>
-    internal async Task<(long Bytes, string Warning)> RetireAsync(
-        Action<int, long> onProgress, CancellationToken cancellationToken)
-    {
-        RetireProgress last = new();
-        await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await foreach (RetireProgress progress in connection
-                .ReadAsync((c, r, o) => c.Retire(r, o), new RetireRequest(), cancellationToken).ConfigureAwait(false))
-            {
-                if ((progress.Running, progress.SizeBytes) != (last.Running, last.SizeBytes))
-                {
-                    onProgress(progress.Running, progress.SizeBytes);
-                }
-
-                last = progress;
-            }
-        }
-        catch (RpcException failure)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw RpcErrors.Of(failure, connection.Name);
-        }
-
-        return (last.SizeBytes, last.Warning);
     }
 }

@@ -47,6 +47,10 @@ internal sealed class HealthClient(FailoverConnection connection)
     internal static HealthReport.Finding Read(HealthFinding wire) =>
         new(wire.Check, wire.Subject, wire.What, wire.Remedy, wire.IsNote, wire.IsOfBacklog);
 
+    internal static HealthReport.WorkerGroup Read(WorkerGroupStatus wire) => new(
+        wire.Agent, wire.Group, wire.Workers, wire.MilliCores / 1e3, wire.BusyMilliCores / 1e3,
+        wire.PendingAllocations, wire.UsedCoreHours, wire.IdleCoreHours, wire.LostCoreHours, wire.IsWorkersOnly);
+
     internal static NetworkReport Read(NetworkPaths wire) => new(
         [
             .. wire.Agents.Select(one => new NetworkReport.Agent(
@@ -70,7 +74,7 @@ internal sealed class HealthClient(FailoverConnection connection)
         return reply.Members == 0 ? null : new HealthReport(
             [.. reply.Findings.Select(Read).Prepend(user).OfType<HealthReport.Finding>()], reply.Members)
         {
-            Workers = [.. reply.Workers.Select(WorkerClient.Read)],
+            Workers = [.. reply.Workers.Select(Read)],
         };
     }
 

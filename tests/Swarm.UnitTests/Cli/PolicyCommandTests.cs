@@ -2,17 +2,16 @@ using Swarm.Cli.Policy;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Model;
-using Swarm.Sdk.Views;
-using Swarm.Sdk.Wire;
 using Xunit;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Cli;
 
 /// <summary>The options of <c>swarm policy set</c>, and the settings that they become.</summary>
 public sealed class PolicyCommandTests
 {
-    private static readonly PolicyReport s_before =
-        new(new("weighted", [1, 2, 3, 4, 5], "old", "", 60), "hpc", "", null);
+    private static readonly V1.PolicyStatus s_before =
+        new() { Settings = Settings("weighted", "old", "", 60), Agent = "hpc" };
 
     [Fact]
     public void Weights_that_are_not_named_are_zero()
@@ -38,11 +37,10 @@ public sealed class PolicyCommandTests
     [Fact]
     public void What_is_not_named_keeps_its_value_and_the_objectives_become_one_line()
     {
-        PolicyReport.Settings settings =
+        V1.PolicySettings settings =
             SetCommand.Merge(new("LLM", null, "\uFEFFshort\tjobs\r\nfirst\r\n", null, null), s_before);
 
-        Assert.Equal(
-            s_before.Current with { Name = "llm", Objectives = "short jobs first", Adviser = "hpc" }, settings);
+        Assert.Equal(Settings("llm", "short jobs first", "hpc", 60), settings);
     }
 
     [Theory]
@@ -66,7 +64,7 @@ public sealed class PolicyCommandTests
         Assert.Equal("set-policy llm 1,2,3,4,5 9 hpc a b", new LogEntry.PolicyChanged(settings).SignedText);
         Assert.Equal(
             new LogEntry.PolicyChanged(settings).SignedText,
-            PolicyClient.SignedTextOf(new("llm", [1, 2, 3, 4, 5], "a b", "hpc", 9)));
+            SetCommand.SignedTextOf(Settings("llm", "a b", "hpc", 9)));
     }
 
     [Fact]
@@ -85,4 +83,13 @@ public sealed class PolicyCommandTests
             ],
             (PolicySettings invalid) => Assert.NotNull(PolicyNames.GetProblem(invalid)));
     }
+
+    private static V1.PolicySettings Settings(string name, string objectives, string adviser, int calls) => new()
+    {
+        Name = name,
+        Weights = { 1, 2, 3, 4, 5 },
+        Objectives = objectives,
+        Adviser = adviser,
+        CallsPerHour = calls,
+    };
 }

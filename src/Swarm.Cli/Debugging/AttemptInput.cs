@@ -1,4 +1,6 @@
-namespace Swarm.Sdk.Views;
+using Swarm.Model;
+
+namespace Swarm.Cli.Debugging;
 
 /// <summary>An input of an <see cref="AttemptSetup"/>.</summary>
 /// <param name="Declared">Its source and its staged name.</param>

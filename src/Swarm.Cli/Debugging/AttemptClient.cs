@@ -1,8 +1,9 @@
+using Swarm.Model;
 using Swarm.Protocol;
-using Swarm.Sdk.Views;
+using Swarm.Sdk;
 using V1 = Swarm.Protocol.V1;
 
-namespace Swarm.Sdk.Wire;
+namespace Swarm.Cli.Debugging;
 
 /// <summary>The call behind <c>swarm activity debug</c>. No path that it returns leaves the given folder.</summary>
 internal sealed class AttemptClient(SwarmClient client)
@@ -13,8 +14,8 @@ internal sealed class AttemptClient(SwarmClient client)
         V1.AttemptRequest request = new() { Campaign = campaign, Activity = activity, Folder = folder };
         V1.AttemptSetup setup = new();
         List<AttemptInput> inputs = [];
-        await foreach (V1.AttemptPage page in client
-            .StreamAsync((c, r, o) => c.ReadAttempt(r, o), request, cancellationToken).ConfigureAwait(false))
+        await foreach (V1.AttemptPage page in
+            client.StreamAsync((c, r, o) => c.ReadAttempt(r, o), request, cancellationToken))
         {
             setup = page.Setup ?? setup;
             inputs.AddRange(page.Inputs.Select(Of));

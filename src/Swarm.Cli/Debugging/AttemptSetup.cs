@@ -1,4 +1,6 @@
-namespace Swarm.Sdk.Views;
+using Swarm.Model;
+
+namespace Swarm.Cli.Debugging;
 
 /// <summary>An attempt as it would run in a folder of this machine.</summary>
 /// <param name="Spec">Its name, plugin, options, streams, expanded arguments and all variables but the host's.</param>
