@@ -27,6 +27,9 @@ internal enum ShellPart
 
     Backquotes,
 
+    /// <summary>Backquotes between double quotes. In them, <c>\"</c> is a double quote.</summary>
+    QuotedBackquotes,
+
     Comment,
 
     /// <summary>The word after <c>&lt;&lt;</c>.</summary>

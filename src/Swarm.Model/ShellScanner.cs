@@ -10,6 +10,7 @@ internal sealed partial class ShellScanner
     private readonly List<(ShellPart Part, Range Range)> _parts = [];
     private readonly Stack<Frame> _open = [];
     private readonly Queue<Match> _documents = [];
+    private ShellPart _outermost;
     private int _at;
     private int _end;
     private int _wordStart;
@@ -24,7 +25,7 @@ internal sealed partial class ShellScanner
         // A shell finds the end of these before it reads what is in them. The list grows meanwhile.
         for (int i = 0; i < _parts.Count; i++)
         {
-            if (_parts[i] is (ShellPart.Backquotes or ShellPart.Document, var range))
+            if (_parts[i] is (ShellPart.Backquotes or ShellPart.QuotedBackquotes or ShellPart.Document, var range))
             {
                 Scan(_parts[i].Part, range.Start.Value + 1, range.End.Value);
             }
@@ -57,7 +58,7 @@ internal sealed partial class ShellScanner
 
     private void Scan(ShellPart outermost, int start, int end)
     {
-        (_at, _end, _wordStart) = (start, end, start);
+        (_outermost, _at, _end, _wordStart) = (outermost, start, end, start);
         _documents.Clear();
         _open.Clear();
         _open.Push(new Frame(outermost, Closer: null, IsQuoted: outermost == ShellPart.Document));
@@ -78,6 +79,9 @@ internal sealed partial class ShellScanner
                 _wordStart += _at == _wordStart ? 2 : 0;
                 Take(ShellPart.Continuation, 2);
                 break;
+            case ['\\', '"', ..] when _outermost == ShellPart.QuotedBackquotes:
+                _at++;
+                break;
             case ['\\', ..]:
                 Take(ShellPart.Escape, 2);
                 break;
@@ -86,7 +90,9 @@ internal sealed partial class ShellScanner
                 _parts[index] = (frame.Part, _parts[index].Range.Start..++_at);
                 break;
             case ['`', ..]:
-                TakeQuoted(ShellPart.Backquotes, 1, '`');
+                // Bash does not count the inner quotes of "${x:-"…"}" here.
+                bool isQuoted = frame.Part == ShellPart.DoubleQuotes && !_open.ElementAt(1).IsQuoted;
+                TakeQuoted(isQuoted ? ShellPart.QuotedBackquotes : ShellPart.Backquotes, 1, '`');
                 break;
             case ['$', '{', ..]:
                 Open(new Frame(ShellPart.Parameter, '}', frame.IsQuoted), 2);
@@ -155,11 +161,30 @@ internal sealed partial class ShellScanner
             case [' ' or '\t' or '\n' or ';' or '&' or '|', ..]:
                 _wordStart = ++_at;
                 break;
+            case ['c', 'a', 's', 'e', ..] or ['e', 's', 'a', 'c', ..] when _open.Count > 1:
+                StepNestedCase(frame);
+                break;
             default:
-                _isUnsure |= _open.Count > 1 && _at == _wordStart && Rest.StartsWith("case ");
                 _at++;
                 break;
         }
+    }
+
+    // Between 'case' and 'esac', a parenthesis ends a pattern and not the part around it.
+    private void StepNestedCase(Frame frame)
+    {
+        _isUnsure |= _at == _wordStart && Rest.StartsWith("case ");
+        bool isKeyword = CaseKeyword().IsMatch(_script, _at);
+        if (isKeyword && Rest[0] == 'c')
+        {
+            _open.Push(frame with { Closer = null });
+        }
+        else if (isKeyword && frame.Closer is null)
+        {
+            _open.Pop();
+        }
+
+        _at++;
     }
 
     private void OpenParentheses(int length, bool isArithmetic)
@@ -239,9 +264,12 @@ internal sealed partial class ShellScanner
     [GeneratedRegex("""'([^']*)'|"([^"]*)"|\\(.)""")]
     private static partial Regex Quotes();
 
+    [GeneratedRegex(@"\G(?<=([;&|(){\n]|\b(do|then|else))[ \t]*)(case\s.*?\sin|esac)(?![^\s;&|()<>])")]
+    private static partial Regex CaseKeyword();
+
     // A part whose end has not been reached. IsQuoted says that single quotes are text in it.
     private readonly record struct Frame(ShellPart Part, char? Closer, bool IsQuoted, int Index = -1)
     {
-        internal bool HasCommands => Part is ShellPart.Parentheses or ShellPart.Arithmetic or ShellPart.Backquotes;
+        internal bool HasCommands => Part is not (ShellPart.DoubleQuotes or ShellPart.Parameter or ShellPart.Document);
     }
 }

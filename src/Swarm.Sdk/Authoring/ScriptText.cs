@@ -124,8 +124,8 @@ internal sealed class ScriptText
         string quoted = ShellWords.Quote(text);
         bool isOneLine = !text.Any(char.IsControl);
 
-        // Between backquotes, single quotes do not protect these.
-        bool isProtected = !text.AsSpan().ContainsAny('`', '\\') || !_outline.AsSpan(0, _position).Contains('`');
+        // Between backquotes, single quotes do not protect these. An apostrophe is quoted with a backslash.
+        bool isProtected = !text.AsSpan().ContainsAny("`\\'") || !_outline.AsSpan(0, _position).Contains('`');
         if (_quoting.IsUnquoted(_position) && isOneLine && isProtected)
         {
             return quoted;

@@ -68,13 +68,30 @@ public sealed class StepScriptTests : IDisposable
 
         ActivitySpec spec = (await GraphOf(campaign)).Activities[1];
 
-        System.Diagnostics.ProcessStartInfo start = new("/bin/bash", ["-c", ScriptOf(spec)])
-        {
-            RedirectStandardOutput = true,
-        };
-        using System.Diagnostics.Process bash = System.Diagnostics.Process.Start(start)!;
-        Assert.Equal($"{typed}|{typed}|-{typed}|", await bash.StandardOutput.ReadToEndAsync());
+        Assert.Equal($"{typed}|{typed}|-{typed}|", await OutputOfAsync(spec));
         Assert.Empty(spec.Inputs);
+    }
+
+    [Theory]
+    [InlineData("printf %s \"${u:-\"", "\"}\"")]
+    [InlineData("y=; printf %s \"${y%% #*}\" ${y%% #*} \"", "\"")]
+    [InlineData("y=; printf %s \"$(printf %s ${y//(/})", "\"")]
+    [InlineData("printf %s \"$(case a in b) ;; a) printf %s \"", "\";; esac)\"")]
+    [InlineData("printf %s \"$(: in case it is in doubt)", "\"")]
+    [InlineData(": a\\ #; printf %s \"", "\"")]
+    [InlineData("n=1; : $((n<<n))\nprintf %s '", "'")]
+    [InlineData("printf %s \"`: # why`", "\"")]
+    [InlineData("printf %s \"`printf %s \\\"", "\\\"`\"")]
+    [InlineData("printf %s \"${u:-\"`printf %s ", "`\"}\"")]
+    [InlineData("head -c -1 <<1\n", "\n1")]
+    [InlineData("head -c -1 <<E\"N\"D\n", "\nEND")]
+    public async Task A_value_stays_text_amid_rare_syntax(string before, string after)
+    {
+        const string Value = "a  $(echo b) '$(echo c)' \"";
+        Campaign campaign = _folder.Start();
+        campaign.Step("s").Bash($"{before:raw}{Value}{after:raw}");
+
+        Assert.Equal(Value, await OutputOfAsync((await GraphOf(campaign)).Activities[0]));
     }
 
     [Fact]
@@ -187,6 +204,21 @@ public sealed class StepScriptTests : IDisposable
         IReadOnlyList<string> warnings = (await campaign.FreezeAsync(default)).Warnings;
 
         Assert.Equal(expected is null ? [] : [expected], warnings.Select(warning => warning.Split(',')[0]));
+    }
+
+    private static async Task<string> OutputOfAsync(ActivitySpec spec)
+    {
+        System.Diagnostics.ProcessStartInfo start = new("/bin/bash", ["-c", ScriptOf(spec)])
+        {
+            RedirectStandardOutput = true,
+        };
+        foreach ((string name, string value) in spec.Environment)
+        {
+            start.Environment[name] = value;
+        }
+
+        using System.Diagnostics.Process bash = System.Diagnostics.Process.Start(start)!;
+        return await bash.StandardOutput.ReadToEndAsync();
     }
 
     private static string ScriptOf(ActivitySpec spec) => spec.Arguments[0][Campaign.StrictMode.Length..];
