@@ -12,7 +12,6 @@ namespace Swarm.Sdk.Wire;
 /// <param name="folder">The folder.</param>
 internal sealed class FlatDownload(SwarmClient client, string campaign, string folder)
 {
-    private const int MaxDownloads = 4;
     private const int MaxNamed = 5;
 
     private readonly Lock _lock = new();
@@ -157,10 +156,9 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        int downloads = client.Connection.IsRemote ? FetchSlots.RemoteActivities : MaxDownloads;
         await Parallel.ForEachAsync(
             activities,
-            new ParallelOptions { MaxDegreeOfParallelism = downloads, CancellationToken = cancellationToken },
+            FetchSlots.ForActivities(client.Connection, cancellationToken),
             (activity, token) => SaveOneAsync(activity.Name, activity.Selector, token)).ConfigureAwait(false);
     }
 

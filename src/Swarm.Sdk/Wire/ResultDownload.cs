@@ -9,7 +9,6 @@ namespace Swarm.Sdk.Wire;
 /// <param name="warn">Receives the warnings about files of other runs.</param>
 internal sealed class ResultDownload(SwarmClient client, string folder, Action<IEnumerable<string>> warn)
 {
-    private const int MaxDownloads = 4;
     private const int MaxNamed = 5;
 
     // A listing looks at every activity, so it may take only a small share of the agent's time.
@@ -221,10 +220,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _run = campaign;
         }
 
-        int downloads = client.Connection.IsRemote ? FetchSlots.RemoteActivities : MaxDownloads;
         await Parallel.ForEachAsync(
             activities,
-            new ParallelOptions { MaxDegreeOfParallelism = downloads, CancellationToken = cancellationToken },
+            FetchSlots.ForActivities(client.Connection, cancellationToken),
             (activity, token) => FailureLogs.MayExistFor(activity)
                 ? SaveLogsAsync(campaign.Id, activity, token)
                 : SaveOneAsync(campaign.Id, activity, token)).ConfigureAwait(false);
@@ -276,11 +274,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             .Any(path => Path.Exists(Path.Combine(folder, path)));
         try
         {
-            Download download = new(client, $"{campaign}/@{activity.Index}")
-            {
-                MayWrite = (target, file) => _guard.MayWriteAsync(activity.Name, target, file, cancellationToken),
-                Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
-            };
+            Download download = DownloadOf($"{campaign}/@{activity.Index}", activity, null, cancellationToken);
             DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
             DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, outputs));
             DataPlaces wanted = results with { Files = [.. results.Files.Where(IsWanted)] };
@@ -326,15 +320,18 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
         DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
         results = await MakeRoomAsync(activity, results, cancellationToken).ConfigureAwait(false);
-        Download download = new(client, campaign)
+        _written[activity.Index] = await DownloadOf(campaign, activity, logs.Contents, cancellationToken)
+            .SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Download DownloadOf(
+        string reference, ActivitySummary activity, IReadOnlyDictionary<Digest, byte[]>? contents,
+        CancellationToken cancellationToken) => new(client, reference)
         {
+            Contents = contents,
             MayWrite = (target, file) => _guard.MayWriteAsync(activity.Name, target, file, cancellationToken),
-            Contents = logs.Contents,
             Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
         };
-        _written[activity.Index] =
-            await download.SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
-    }
 
     // Sets aside what other runs and attempts saved in an activity's output folders.
     private async Task ClearAsync(ActivitySummary activity, DataPlaces outputs, CancellationToken cancellationToken)
