@@ -164,7 +164,7 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest =
                 request => request is V1.PoolStatusRequest or V1.ChangeReplicasRequest or V1.BackupRequest,
         },
-        new("archive", "checkpoints, deleting campaigns and collecting garbage")
+        new("archive", "snapshots, deleting campaigns and collecting garbage")
         {
             IsUsedByRequest = request =>
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,

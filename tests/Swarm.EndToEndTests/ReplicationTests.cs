@@ -166,7 +166,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
         (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
         long first = (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess().Json.GetProperty("sequence").GetInt64();
-        (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("b", "snapshot")).AssertSuccess();
         await Until.HoldsAsync(
             async () => await swarm.PoolAsync("b", "status") is { ExitCode: 0 } status
                 && status.Json.GetProperty("firstSequence").GetInt64() == first,
@@ -179,7 +179,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         await CompleteAsync(swarm, "b", "discarded");
         TestAgent joiner =
             await swarm.AddWithFlagsAsync("d", ["--join", swarm["c"].Endpoint, "--secret-file", swarm.SecretFile]);
-        await joiner.WaitForLogAsync("starting from the checkpoint");
+        await joiner.WaitForLogAsync("starting from the snapshot");
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(early, "d")).State);
         await swarm.Founder.StartAsync();
         await swarm.WaitForCopiesAsync("a", s_replicas);

@@ -60,14 +60,14 @@ public sealed record PoolOptions
     public TimeSpan AppendLimit { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long entries stay in the log once a stable checkpoint covers them. Set it on the agents that have a copy of
+    /// How long entries stay in the log once a stable snapshot covers them. Set it on the agents that have a copy of
     /// the log. Default: none; the log is never trimmed. Campaigns stay in the archive either way.
     /// </summary>
     public TimeSpan? Retention { get; init; }
 
     /// <summary>
-    /// How many changes of activities make this agent request a checkpoint; a log entry counts as ten. A tenth is
-    /// enough once the log is idle. Default 50,000; 0 for never. Fewer shorten a restart and store more checkpoints.
+    /// How many changes of activities make this agent request a snapshot; a log entry counts as ten. A tenth is
+    /// enough once the log is idle. Default 50,000; 0 for never. Fewer shorten a restart and store more snapshots.
     /// </summary>
     public long CheckpointEvery { get; init; } = 50_000;
 

@@ -198,7 +198,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
         AppendOutcome outcome = await PublishAsync(subject, entry, $"{id}:{snapshot}", cancellationToken);
         return outcome is AppendOutcome.Stored stored && await IsSplitAsync(parts.Min(), stored, cancellationToken)
-            ? new AppendOutcome.Unknown("a checkpoint was taken between the campaign's parts") : outcome;
+            ? new AppendOutcome.Unknown("a snapshot was taken between the campaign's parts") : outcome;
     }
 
     /// <inheritdoc/>

@@ -160,7 +160,7 @@ internal sealed class LogReader(
             throw new SwarmException(
                 StartAgain,
                 $"the log was trimmed up to entry {next.Sequence} while this agent was at entry {last}: start it "
-                + "again, and it continues from a checkpoint");
+                + "again, and it continues from a snapshot");
         }
     }
 
@@ -222,7 +222,7 @@ internal sealed class LogReader(
 
             if (part < LastSnapshot)
             {
-                throw new FormatException($"its part, entry {part}, precedes the last checkpoint");
+                throw new FormatException($"its part, entry {part}, precedes the last snapshot");
             }
 
             ReadOnlyMemory<byte> found = await GetAsync(part, cancellationToken) ?? throw Gone(part);

@@ -50,7 +50,7 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
     internal Task PurgeBelowAsync(string stream, ulong sequence, CancellationToken cancellationToken)
     {
         // nats-server 2.9 and 2.10 remove all messages when asked for those below 1.
-        Invariant.That(sequence > 1, "a purge keeps the entry of a checkpoint");
+        Invariant.That(sequence > 1, "a purge keeps the entry of a snapshot");
         return PurgeAsync(stream, new JsonObject { ["seq"] = sequence }, cancellationToken);
     }
 

@@ -20,6 +20,6 @@ internal static class BrokerRetry
             })
             .Build()
             .ExecuteAsync(
-                async token => await BrokerErrors.ExplainAsync("a checkpoint cannot be read", request(token)),
+                async token => await BrokerErrors.ExplainAsync("a snapshot cannot be read", request(token)),
                 cancellationToken);
 }

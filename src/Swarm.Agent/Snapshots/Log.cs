@@ -5,16 +5,16 @@ namespace Swarm.Agent.Snapshots;
 /// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(3300, LogLevel.Information, "the checkpoint at entry {Sequence} is stable ({Digest})")]
+    [LoggerMessage(3300, LogLevel.Information, "the snapshot at entry {Sequence} is stable ({Digest})")]
     internal static partial void SnapshotStable(ILogger log, ulong sequence, string digest);
 
-    [LoggerMessage(3301, LogLevel.Information, "starting from the checkpoint at entry {Sequence}")]
+    [LoggerMessage(3301, LogLevel.Information, "starting from the snapshot at entry {Sequence}")]
     internal static partial void SnapshotLoaded(ILogger log, ulong sequence);
 
-    [LoggerMessage(3302, LogLevel.Warning, "the checkpoint at entry {Sequence} is refused: {Reason}")]
+    [LoggerMessage(3302, LogLevel.Warning, "the snapshot at entry {Sequence} is refused: {Reason}")]
     internal static partial void SnapshotRefused(ILogger log, ulong sequence, string reason);
 
-    [LoggerMessage(3303, LogLevel.Warning, "the signature of {Signer} on checkpoint {Sequence} is ignored: {Reason}")]
+    [LoggerMessage(3303, LogLevel.Warning, "the signature of {Signer} on snapshot {Sequence} is ignored: {Reason}")]
     internal static partial void SignatureIgnored(ILogger log, AgentId signer, ulong sequence, string reason);
 
     [LoggerMessage(
@@ -23,7 +23,7 @@ internal static partial class Log
         + "report it if this recurs")]
     internal static partial void StateDiffers(ILogger log, AgentId signer, ulong sequence);
 
-    [LoggerMessage(3305, LogLevel.Warning, "the checkpoint at entry {Sequence} cannot be stored yet: {Reason}")]
+    [LoggerMessage(3305, LogLevel.Warning, "the snapshot at entry {Sequence} cannot be stored yet: {Reason}")]
     internal static partial void SnapshotNotStored(ILogger log, ulong sequence, string reason);
 
     [LoggerMessage(3306, LogLevel.Information, "trimmed the log below entry {Sequence}")]
@@ -32,7 +32,7 @@ internal static partial class Log
     [LoggerMessage(3307, LogLevel.Warning, "the log is not trimmed: {Reason}")]
     internal static partial void LogNotTrimmed(ILogger log, string reason);
 
-    [LoggerMessage(3308, LogLevel.Warning, "the list of checkpoints in {Path} is not usable: {Reason}")]
+    [LoggerMessage(3308, LogLevel.Warning, "the list of snapshots in {Path} is not usable: {Reason}")]
     internal static partial void RecordUnusable(ILogger log, string path, string reason);
 
     [LoggerMessage(

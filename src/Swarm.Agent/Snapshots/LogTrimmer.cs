@@ -71,7 +71,7 @@ internal sealed class LogTrimmer(
 
         HashSet<Digest> needed = await FindPartsAsync(target, cancellationToken) ?? throw new SwarmException(
             ErrorCode.ChecksumMismatch,
-            $"the checkpoint at entry {target.Sequence} is damaged; a later one will be used");
+            $"the snapshot at entry {target.Sequence} is damaged; a later one will be used");
         await admin.PurgeBelowAsync(log.Subjects.Stream, target.Sequence, cancellationToken);
         string[] superseded = await log.StateBlobs.FindSupersededAsync(target.Sequence, needed, cancellationToken);
         foreach (string subject in superseded)

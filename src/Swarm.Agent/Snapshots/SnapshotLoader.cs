@@ -112,7 +112,7 @@ internal sealed class SnapshotLoader(
         ulong sequence, bool countsRevokedSince, CancellationToken cancellationToken)
     {
         long micros = await FindRequestAsync(sequence, cancellationToken)
-            ?? throw new FormatException("the log has no checkpoint there");
+            ?? throw new FormatException("the log has no snapshot there");
 
         // This agent verified the signers of its own record when they signed; they may have been revoked since.
         Digest? recorded =

@@ -93,7 +93,7 @@ internal static class CommandExamples
         "swarm pool replicate instrument hpc repository",
         "swarm pool replicate --auto",
         "swarm pool replace instrument archive",
-        "swarm pool checkpoint",
+        "swarm pool snapshot",
         "swarm pool backup log.tar --agent hpc",
         "swarm pool restore log.tar --force",
         "swarm pool recover --name hpc --force",

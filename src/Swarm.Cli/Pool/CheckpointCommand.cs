@@ -6,11 +6,14 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Pool;
 
-/// <summary><c>swarm pool checkpoint</c>: takes a checkpoint now.</summary>
+/// <summary><c>swarm pool snapshot</c>, which was released as <c>checkpoint</c>: takes a snapshot now.</summary>
 internal static class CheckpointCommand
 {
     internal static Command Create(CommandBinder binder) => binder.Bind(
-        new Command("checkpoint", "Archive the finished campaigns and take a checkpoint now"),
+        new Command("snapshot", "Archive the finished campaigns and take a snapshot of the swarm's state now")
+        {
+            Aliases = { "checkpoint" },
+        },
         _ => 0,
         async (_, context, cancellationToken) =>
         {

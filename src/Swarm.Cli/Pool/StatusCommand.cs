@@ -30,7 +30,7 @@ internal static class StatusCommand
         .Field("standby", "backup at", status.Standby)
         .Field("lastSequence", "last entry", IfKnown(status, Cell.Of(status.Reply.LastSequence)))
         .Field("firstSequence", "first entry", IfKnown(status, Cell.Of(status.Reply.FirstSequence)))
-        .Field("checkpoint", "checkpoint", status.Reply.Checkpoint is { } newest
+        .Field("checkpoint", "snapshot", status.Reply.Checkpoint is { } newest
             ? new Cell(newest.Sequence, $"entry {newest.Sequence}, {CampaignMapper.At(newest.BrokerMicros):u}")
             : IfKnown(status, new Cell(0L, "none yet")))
         .Field("sizeBytes", "size", IfKnown(status, Cell.Bytes(status.Reply.SizeBytes)))

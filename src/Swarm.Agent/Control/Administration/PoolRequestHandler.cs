@@ -127,7 +127,7 @@ internal sealed class PoolRequestHandler(
         (ulong last, ulong applied) = await reader.QueryAsync(
             (core, _) =>
             {
-                CampaignPreconditions.RequireProtocol(core.Queries, "checkpoints", ProtocolVersion.Snapshots);
+                CampaignPreconditions.RequireProtocol(core.Queries, "snapshots", ProtocolVersion.Snapshots);
                 return (core.Queries.LastSnapshot, core.Queries.AppliedSequence);
             },
             cancellationToken);
@@ -152,7 +152,7 @@ internal sealed class PoolRequestHandler(
 
         throw new SwarmException(
             ErrorCode.NotReady,
-            "the checkpoint is not stable yet: a quorum of the members must sign it; 'swarm agent list' shows who is "
+            "the snapshot is not stable yet: a quorum of the members must sign it; 'swarm agent list' shows who is "
             + "down, and 'swarm pool status' the newest stable one");
     }
 
@@ -221,7 +221,7 @@ internal sealed class PoolRequestHandler(
         string? reason = await submissions.AppendAsync(new LogEntry.SnapshotRequested(previous), cancellationToken);
         ulong last = await reader.QueryAsync((core, _) => core.Queries.LastSnapshot, cancellationToken);
         return last > previous ? last : throw new SwarmException(
-            ErrorCode.NotReady, $"the request for a checkpoint was ignored: {reason}; use an agent that is a member");
+            ErrorCode.NotReady, $"the request for a snapshot was ignored: {reason}; use an agent that is a member");
     }
 
     private static V1.StableCheckpoint Encode(StableSnapshot snapshot) => new()
