@@ -33,7 +33,7 @@ internal sealed class DaskPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public string Description =>
-        "runs a Python script with a Dask cluster, or a map on its workers; options: scheduler=ADDRESS, "
+        "runs a Python script with a Dask cluster, or a task array on its workers; options: scheduler=ADDRESS, "
         + "each=TABLE or count=N, tries=N, and those of python";
 
     /// <inheritdoc/>

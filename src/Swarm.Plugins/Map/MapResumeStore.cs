@@ -45,7 +45,7 @@ internal sealed class MapResumeStore
     /// <summary>The problems with an activity's <see cref="Option"/>.</summary>
     internal static IEnumerable<string> Check(ActivitySpec activity, bool isMap) =>
         !activity.Options.ContainsKey(Option) ? []
-        : !isMap ? [$"the option {Option} is for maps; remove it, or add .ForEach(…)"]
+        : !isMap ? [$"the option {Option} is for task arrays; remove it, or add .ForEach(…)"]
         : MayContinue(activity) is null ? [$"the option {Option} must be yes or no"]
         : MayContinue(activity) == false && MapPlugin.NumberOf(activity, "tries", 1) > 1
             ? [$"with {Option}=no an element cannot run again in the same folder; replace tries by .Retry(n)"]
@@ -58,7 +58,7 @@ internal sealed class MapResumeStore
         !Path.Exists(Path.Combine(context.WorkingDirectory, ElementJournal.FileName)) ? PluginOutcome.Done
             : new PluginOutcome(
                 ErrorCode.PluginRefused,
-                $"one of its inputs has a file '{ElementJournal.FileName}', which is the name of the map's journal; "
+                $"one of its inputs has a file '{ElementJournal.FileName}', which is the name of the array's journal; "
                 + "give that input another name with .As(\"name\")");
 
     /// <summary>

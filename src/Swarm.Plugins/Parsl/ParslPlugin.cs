@@ -29,8 +29,8 @@ internal sealed class ParslPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public string Description =>
-        "runs a Python script with Parsl workers, or a map on them; options: each=TABLE or count=N, tries=N, and "
-        + "those of python";
+        "runs a Python script with Parsl workers, or a task array on them; options: each=TABLE or count=N, tries=N, "
+        + "and those of python";
 
     /// <inheritdoc/>
     public void Begin(PluginSite site)

@@ -12,7 +12,7 @@ internal static class StreamSupport
         [
             (spec.StandardInput is not null, StreamFeatures.Input, ".Stdin(...)", "pass the file's name instead"),
             (spec.StandardOutput is not null || spec.StandardError is not null, StreamFeatures.OutputFiles,
-                ".Stdout(...) or .Stderr(...)", "redirect in the command, to one file for each element of a map"),
+                ".Stdout(...) or .Stderr(...)", "redirect in the command, to one file for each element of an array"),
             (spec.FailurePatterns.Count > 0, StreamFeatures.FailurePatterns, ".FailsOn(...)",
                 "check the output in the command, and exit with an error"),
         ];
