@@ -203,7 +203,8 @@ public sealed class MissingResultTests
         client.Copies.FindMissingAsync(campaign, null, onlyOfAbsent: false, CancellationToken.None);
 
     private static async Task<string> AdviceOnCopiesAsync(LiveAgent agent) => Assert.Single(
-        (await agent.Client.SwarmHealthAsync(new())).Findings, one => one.What.StartsWith("results have one")).Remedy;
+        (await agent.Client.SwarmHealthAsync(new())).Findings,
+        one => one.What.StartsWith("results have one", StringComparison.Ordinal)).Remedy;
 
     private static bool IsAboutResults(V1.HealthFinding finding) => finding.Check is "result-away" or "result-lost";
 
