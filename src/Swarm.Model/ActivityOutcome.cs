@@ -7,8 +7,24 @@ public abstract record ActivityOutcome
     {
     }
 
+    /// <summary>What its message or its warning says, as data.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
+
+    /// <summary>The code of a failure or a release, and its message; for a success, its warnings.</summary>
+    internal (ErrorCode Code, string Text) Status => this switch
+    {
+        Succeeded succeeded => (ErrorCode.None, succeeded.Warning),
+        Failed failed => (failed.Code, failed.Message),
+        Released released => (released.Code, released.Message),
+        _ => throw Invariant.Unreachable(this),
+    };
+
     /// <summary>What an unsuccessful attempt found unavailable, if the activity can wait for it.</summary>
     internal Outage? Outage { get; init; }
+
+    /// <summary>The same with the facts that a release before 0.5.0 takes from its text.</summary>
+    internal ActivityOutcome AsRead() =>
+        OlderTexts.OfMessage(Status.Code, Status.Text) is var read && read != Facts ? this with { Facts = read } : this;
 
     /// <summary>The attempt succeeded.</summary>
     /// <param name="Outputs">Its output files.</param>

@@ -2,7 +2,7 @@ namespace Swarm.Model;
 
 /// <summary>
 /// Leftovers are the files that a successful activity has made, but not declared as outputs. This class has what
-/// agents, workers, function hosts and clients agree on, and is the only one that writes and reads the warning.
+/// agents, workers, function hosts and clients agree on, and words the warning.
 /// </summary>
 internal static class Leftovers
 {
@@ -19,9 +19,6 @@ internal static class Leftovers
     internal const int LifetimeDays = 7;
 
     private const int MaxNameLength = 80;
-    private const string Start = "it left files that are not outputs: ";
-
-    private static readonly string s_kept = $". They stay for up to {LifetimeDays} days";
 
     /// <summary>
     /// Whether an activity's leftovers may be its work. One that declares outputs has said what it wants to keep.
@@ -49,17 +46,10 @@ internal static class Leftovers
             _ => ResultAdvice.ForCommand(activity),
         };
         string lack = names.Count > 0 && dropped.Count > 0 ? $". There was no room for {Quote(dropped)}" : "";
-        return $"{Start}{Quote(names.Count > 0 ? names : dropped)}. To keep a file, {remedy}{lack}"
-            + (isKept ? s_kept : ". They were deleted");
+        return $"it left files that are not outputs: {Quote(names.Count > 0 ? names : dropped)}. "
+            + $"To keep a file, {remedy}{lack}"
+            + (isKept ? $". They stay for up to {LifetimeDays} days" : ". They were deleted");
     }
-
-    /// <summary>Whether a line of an activity's warnings is that of <see cref="WarningOf"/>.</summary>
-    /// <remarks>A linked site's warning has its name in front.</remarks>
-    internal static bool IsWarning(string line) => line.Contains(Start, StringComparison.Ordinal);
-
-    /// <summary>Whether the warnings of an activity say that its agent has kept leftovers.</summary>
-    internal static bool AreKept(string warnings) =>
-        warnings.Split('\n').Any(line => IsWarning(line) && line.EndsWith(s_kept, StringComparison.Ordinal));
 
     /// <summary>The arguments of <c>swarm</c> that download a campaign's leftovers.</summary>
     internal static string FetchArguments(string campaign) => $"data get {campaign} leftovers/{campaign} --leftovers";

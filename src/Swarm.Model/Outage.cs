@@ -11,7 +11,6 @@ internal sealed record Outage(OutageKind Kind, string Name, bool IsConfirmed)
     /// <summary>How many waiting activities try after each one that got through.</summary>
     internal const int WakeFactor = 4;
 
-    private const string NoteMark = "waiting until ";
     private const int MaxReasonLength = 300;
 
     /// <summary>A server that does not answer. The agent adds its name, and whether it ever has.</summary>
@@ -25,12 +24,7 @@ internal sealed record Outage(OutageKind Kind, string Name, bool IsConfirmed)
     internal static Outage Permanent { get; } = new(OutageKind.Permanent, "", IsConfirmed: false);
 
     /// <summary>What is awaited, in words. Activities with the same subject wait together.</summary>
-    internal string Subject => Kind switch
-    {
-        OutageKind.Agent => $"agent '{Name}'",
-        OutageKind.Server => Name,
-        _ => "disk space",
-    };
+    internal string Subject => WaitUntil(0).Awaited;
 
     /// <summary>The outage that a failure names, or else the one that its code implies; null for none.</summary>
     internal static Outage? Of(ErrorCode code, Outage? named) =>
@@ -40,14 +34,16 @@ internal sealed record Outage(OutageKind Kind, string Name, bool IsConfirmed)
     internal static TimeSpan PauseAfter(TimeSpan waited) =>
         TimeSpan.FromTicks(Math.Clamp(waited.Ticks / 4, TimeSpan.TicksPerSecond, 5 * TimeSpan.TicksPerMinute));
 
-    /// <summary>The subject in the note of a wait; null for any other note.</summary>
-    internal static string? SubjectIn(string note) =>
-        note.Split(NoteMark, 2) is [_, var wait] && wait.Split(" UTC for ", 2) is [_, var rest]
-            ? rest.Split(": ", 2)[0] : null;
+    /// <summary>The wait for it, with a deadline in microseconds since 1970, or 0.</summary>
+    internal Wait WaitUntil(long untilMicros) => Kind switch
+    {
+        OutageKind.Agent => new Wait(WaitKind.Agent, Name) { UntilMicros = untilMicros },
+        OutageKind.Server => new Wait(WaitKind.Server, Name) { UntilMicros = untilMicros },
+        _ => new Wait(WaitKind.Disk) { UntilMicros = untilMicros },
+    };
 
-    /// <summary>A text that ends with such a note, without the paths and output that are only the owner's.</summary>
-    internal static string WithoutCause(string text) =>
-        SubjectIn(text) is null ? text : $"{text.Split(" UTC for ", 2)[0]} UTC";
+    /// <summary>The same for a time.</summary>
+    internal Wait WaitUntil(DateTimeOffset until) => WaitUntil(until.ToUnixTimeSeconds() * 1_000_000);
 
     /// <summary>How long an activity waits for it.</summary>
     internal TimeSpan LimitFor(ActivitySpec activity) =>
@@ -55,8 +51,7 @@ internal sealed record Outage(OutageKind Kind, string Name, bool IsConfirmed)
 
     /// <summary>The progress note of an activity that waits for it.</summary>
     internal string Note(DateTimeOffset until, string why) =>
-        FormattableString.Invariant($"{NoteMark}{until.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC for {Subject}: ")
-        + Printable.Of(why.Replace('\n', ' '), MaxReasonLength);
+        $"waiting until {Wait.Format(until)} for {Subject}: {Printable.Of(why.Replace('\n', ' '), MaxReasonLength)}";
 
     /// <summary>The same for a time in microseconds since 1970.</summary>
     internal string Note(long untilMicros, string why) =>

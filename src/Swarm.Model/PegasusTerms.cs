@@ -6,9 +6,6 @@ namespace Swarm.Model;
 /// <summary>Rewrites advice that names calls of the SDK, for the author of a Pegasus workflow.</summary>
 internal static partial class PegasusTerms
 {
-    /// <summary>The part of a failure's message that says that the next attempt can continue.</summary>
-    internal const string CheckpointSaved = "its checkpoint was saved";
-
     /// <summary>The metadata that marks a campaign as an imported Pegasus workflow.</summary>
     internal static KeyValuePair<string, string> Mark => new("imported-from", "pegasus");
 

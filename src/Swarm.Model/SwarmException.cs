@@ -12,6 +12,13 @@ public class SwarmException(ErrorCode code, string message, Exception? inner = n
     /// <summary>What was unavailable, if work can wait for it.</summary>
     internal Outage? Outage { get; init; }
 
+    /// <summary>What the message says, as data. An exception that wraps another has that one's.</summary>
+    internal StatusFacts Facts
+    {
+        get => field ?? (InnerException as SwarmException)?.Facts ?? StatusFacts.None;
+        init;
+    }
+
     /// <summary>The bytes that are kept of a file whose holder was lost; null for any other failure.</summary>
     internal long? ReceivedBytes { get; init; }
 }

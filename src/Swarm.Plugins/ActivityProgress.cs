@@ -1,3 +1,5 @@
+using Swarm.Model;
+
 namespace Swarm.Plugins;
 
 /// <summary>An attempt's progress, as printed by <c>swarm activity show</c> and <c>explain</c>.</summary>
@@ -10,6 +12,9 @@ public sealed record ActivityProgress(string Line, double? Fraction = null)
     /// <see cref="IActivityPlugin.WaitsElsewhere"/>.
     /// </summary>
     public bool IsWaiting { get; init; }
+
+    /// <summary>The outage or the suspension that the line names; null for none.</summary>
+    internal Wait? Wait { get; init; }
 
     /// <summary>In the first report that is not waiting: how long the attempt has already been running.</summary>
     internal TimeSpan Elapsed { get; init; }

@@ -182,7 +182,7 @@ public sealed class GuardedMover : IDataMover
     {
         string message = Redact(failure.Message ?? "", remote);
         return failure is SwarmException { Code: not ErrorCode.None } known && Enum.IsDefined(known.Code)
-            ? new SwarmException(known.Code, message) { Outage = known.Outage }
+            ? new SwarmException(known.Code, message) { Outage = known.Outage, Facts = known.Facts }
             : new SwarmException(
                 ErrorCode.TransferFailed,
                 (remote is null ? "" : $"'{Printable.Of(remote.Redacted)}': ")

@@ -22,6 +22,13 @@ public sealed record PluginOutcome(ErrorCode Code, string Message)
     /// <summary>Whether the attempt succeeded.</summary>
     public bool IsDone => Code == ErrorCode.None;
 
+    /// <summary>What the message says, as data.</summary>
+    internal StatusFacts Facts { get; init; } = StatusFacts.None;
+
     /// <summary>When a batch job ran, by its file system's clock; null if the agent's measurement counts.</summary>
     internal (DateTime Start, DateTime End)? Ran { get; init; }
+
+    /// <summary>The same with the facts of its message, which is all that an external plugin can give.</summary>
+    internal PluginOutcome AsRead() =>
+        IsDone ? this : this with { Facts = OlderTexts.OfMessage(Code, Message) with { IsRead = false } };
 }

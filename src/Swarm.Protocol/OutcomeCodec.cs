@@ -21,6 +21,7 @@ public static class OutcomeCodec
                 Figures = ModelCodec.Encode(succeeded.Figures),
                 Warning = succeeded.Warning,
             },
+            Facts = FactsCodec.EncodeStored(outcome.Facts, succeeded.Warning),
         },
         ActivityOutcome.Failed failed => new V1.ActivityOutcome
         {
@@ -31,6 +32,7 @@ public static class OutcomeCodec
                 Figures = ModelCodec.Encode(failed.Figures),
             },
             Outage = EncodeOutage(failed.Outage),
+            Facts = FactsCodec.EncodeStored(outcome.Facts, failed.Message),
         },
         ActivityOutcome.Released released => new V1.ActivityOutcome
         {
@@ -41,13 +43,20 @@ public static class OutcomeCodec
                 MissingProducer = released.MissingProducer + 1,
             },
             Outage = EncodeOutage(released.Outage),
+            Facts = FactsCodec.EncodeStored(outcome.Facts, released.Message),
         },
         _ => throw Invariant.Unreachable(outcome),
     };
 
     /// <summary>Decodes an outcome.</summary>
     /// <exception cref="FormatException">It is missing, of an unknown kind, or invalid.</exception>
-    public static ActivityOutcome Decode(V1.ActivityOutcome? wire) => wire?.KindCase switch
+    public static ActivityOutcome Decode(V1.ActivityOutcome? wire)
+    {
+        ActivityOutcome outcome = DecodeKind(wire);
+        return wire!.Facts is { } facts ? outcome with { Facts = FactsCodec.Decode(facts) } : outcome.AsRead();
+    }
+
+    private static ActivityOutcome DecodeKind(V1.ActivityOutcome? wire) => wire?.KindCase switch
     {
         Kind.Succeeded => new ActivityOutcome.Succeeded(
             Decode(wire.Succeeded.Outputs), ModelCodec.Decode(wire.Succeeded.Figures))

@@ -20,9 +20,12 @@ public sealed record CampaignEvent(
     /// <summary>Whether this is the end of the campaign.</summary>
     public bool IsCampaignEnd => Activity is null && State.IsFinal();
 
+    /// <summary>What the message says, as data: the exit code, the cause of a loss, or a wait.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
+
     /// <summary>The host of the attempt's worker; null for none.</summary>
     internal string? Node =>
-        (Cost.Worker ?? WorkerNames.In(Message)) is { } worker ? Printable.Of(WorkerNames.HostOf(worker), 64) : null;
+        (Cost.Worker ?? Facts.Worker) is { } worker ? Printable.Of(WorkerNames.HostOf(worker), 64) : null;
 
     /// <summary>A one-line description.</summary>
     public override string ToString()
@@ -36,18 +39,10 @@ public sealed record CampaignEvent(
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";
 
         // The summary warns of leftovers, once for each step.
-        bool isSummarized = State == ActivityState.Completed && Leftovers.IsWarning(Message.Split('\n', 2)[0]);
+        bool isSummarized = State == ActivityState.Completed && Facts.LeftoverLine == 0;
         string why = Cost.IsReused ? " (reused)"
             : Message.Length == 0 || isSummarized || (State.IsOpen() && Node is not null) ? ""
-            : $": {Printable.Of(Headline(Message), 400)}";
+            : $": {Printable.Of(MessageLayout.Headline(Message), 400)}";
         return $"{Time.ToLocalTime():HH:mm:ss} {who} {what}{which}{why}";
-    }
-
-    /// <summary>The first line of a failure's message, without the program's output that follows it.</summary>
-    internal static string Headline(string message)
-    {
-        string line = message.Split('\n', 2)[0];
-        return line.EndsWith(':') && line.LastIndexOf("; ", StringComparison.Ordinal) is > 0 and int cut ? line[..cut]
-            : line;
     }
 }

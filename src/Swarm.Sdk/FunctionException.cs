@@ -1,17 +1,11 @@
-using System.Text.RegularExpressions;
-
 namespace Swarm.Sdk;
 
 /// <summary>A future has no value, because its activity or an earlier one did not complete.</summary>
-public sealed partial class FunctionException : SwarmException
+public sealed class FunctionException : SwarmException
 {
-    internal FunctionException(ErrorCode code, string message, string activity, string cause)
-        : base(code, message)
-    {
-        Activity = activity;
-        Match thrown = Thrown().Match(cause);
-        (TypeName, Location) = (thrown.Groups["type"].Value, thrown.Groups["place"].Value);
-    }
+    internal FunctionException(ErrorCode code, string message, string activity, StatusFacts cause)
+        : base(code, message) =>
+        (Activity, TypeName, Location) = (activity, cause.Exception, cause.Exception.Length > 0 ? cause.Location : "");
 
     /// <summary>The name of the activity that is the cause.</summary>
     public string Activity { get; }
@@ -21,7 +15,4 @@ public sealed partial class FunctionException : SwarmException
 
     /// <summary>Where it was thrown, such as <c>campaign.cs:12</c>; empty if that is not known.</summary>
     public string Location { get; }
-
-    [GeneratedRegex(@"\A(?<type>[^\s:]+)(?: in (?<place>.+?:[0-9]+))?: ")]
-    private static partial Regex Thrown();
 }

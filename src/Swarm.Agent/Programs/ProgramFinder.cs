@@ -40,54 +40,62 @@ internal static class ProgramFinder
     }) ?? Path.Combine("/usr/bin", name);
 
     /// <summary>The error for a program that is not on PATH.</summary>
-    internal static string NotFound(ProcessSpec process) =>
+    internal static (StatusCause Cause, string Text) NotFound(ProcessSpec process) =>
         process.FileName.Length == 0
-            ? "the program's name is empty; write a name or a path"
+            ? (StatusCause.None, "the program's name is empty; write a name or a path")
             : File.Exists(Path.Combine(process.WorkingDirectory, process.FileName))
             ? ScriptHints.NotOnPath(process.FileName)
-            : $"'{Show(process.FileName)}' is not on PATH ({Printable.Of(PathOf(process), 200)}); install it on this "
-                + "host, or write its path";
+            : (StatusCause.MissingProgram,
+                $"'{Show(process.FileName)}' is not on PATH ({Printable.Of(PathOf(process), 200)}); install it on this "
+                + "host, or write its path");
 
     /// <summary>The error for a failed spawn.</summary>
-    internal static string Explain(int error, string path, ProcessSpec process) => error switch
+    internal static (StatusCause Cause, string Text) Explain(
+        int error, string path, ProcessSpec process) => error switch
     {
         Libc.NoEntry => ExplainMissing(path, process),
-        Libc.AccessDenied when Directory.Exists(path) => $"'{Show(process.FileName)}' is a folder; name a program",
+        Libc.AccessDenied when Directory.Exists(path) =>
+            (StatusCause.NotExecutable, $"'{Show(process.FileName)}' is a folder; name a program"),
         Libc.AccessDenied when FileCalls.Stat(path, follow: true) is { IsExecutable: false } =>
             ScriptHints.NotExecutable(process.FileName),
-        Libc.AccessDenied =>
+        Libc.AccessDenied => (StatusCause.NotExecutable,
             $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
-            + "system is not mounted noexec",
-        Libc.NoExec =>
+            + "system is not mounted noexec"),
+        Libc.NoExec => (StatusCause.WrongArchitecture,
             $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line such "
-            + "as #!/bin/sh",
-        Libc.TooBig =>
+            + "as #!/bin/sh"),
+        Libc.TooBig => (StatusCause.None,
             $"its arguments and environment have {SizeOf(process)} bytes, more than this system allows; "
-            + "put them in a file and .Reads(...) that",
-        Libc.TryAgain or Libc.NoMemory =>
-            $"this machine cannot start more processes (errno {error}); raise 'ulimit -u' or the memory limit",
-        _ => $"'{Show(process.FileName)}' cannot be started: "
-            + System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(error) + $" (errno {error})",
+            + "put them in a file and .Reads(...) that"),
+        Libc.TryAgain or Libc.NoMemory => (StatusCause.None,
+            $"this machine cannot start more processes (errno {error}); raise 'ulimit -u' or the memory limit"),
+        _ => (StatusCause.None, $"'{Show(process.FileName)}' cannot be started: "
+            + System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(error) + $" (errno {error})"),
     };
 
-    private static string ExplainMissing(string path, ProcessSpec process)
+    private static (StatusCause Cause, string Text) ExplainMissing(string path, ProcessSpec process)
     {
+        string name = Show(process.FileName);
         if (!Directory.Exists(process.WorkingDirectory))
         {
-            return $"the working directory '{Show(process.WorkingDirectory)}' does not exist";
+            return (StatusCause.None, $"the working directory '{Show(process.WorkingDirectory)}' does not exist");
         }
 
         if (!File.Exists(path))
         {
-            return $"'{Show(process.FileName)}' does not exist; .Reads(...) it, or write a path this agent has";
+            return (StatusCause.MissingProgram,
+                $"'{name}' does not exist; .Reads(...) it, or write a path this agent has");
         }
 
-        return InterpreterOf(path) is not { } interpreter
-            ? $"'{Show(process.FileName)}' needs a loader that does not exist here; build it for this machine"
-            : interpreter.EndsWith('\r')
-            ? ScriptHints.Crlf(process.FileName)
-            : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not "
-                + "exist here; fix that line or install it on this host";
+        return InterpreterOf(path) switch
+        {
+            null => (StatusCause.MissingLibrary,
+                $"'{name}' needs a loader that does not exist here; build it for this machine"),
+            [.., '\r'] => ScriptHints.Crlf(process.FileName),
+            var interpreter => (StatusCause.MissingProgram,
+                $"'{name}' names in its #! line the interpreter '{Show(interpreter)}', which does not exist here; "
+                + "fix that line or install it on this host"),
+        };
     }
 
     private static string? InterpreterOf(string path)

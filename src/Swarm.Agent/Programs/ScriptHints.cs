@@ -16,19 +16,19 @@ internal static partial class ScriptHints
     private const int HeadBytes = 256;
 
     /// <summary>Why a script with CRLF line endings fails, and the remedy.</summary>
-    internal static string Crlf(string name) =>
-        $"'{Printable.Of(name)}' has Windows line endings (CRLF); convert it with dos2unix, or save it with LF";
+    internal static (StatusCause Cause, string Text) Crlf(string name) => (StatusCause.LineEndings,
+        $"'{Printable.Of(name)}' has Windows line endings (CRLF); convert it with dos2unix, or save it with LF");
 
     /// <summary>Why a file without the execute bit cannot be run, and the remedy.</summary>
-    internal static string NotExecutable(string name) =>
-        $"'{Printable.Of(name)}' is not executable: it lacks the execute bit; chmod +x it, or pass it as script:";
+    internal static (StatusCause Cause, string Text) NotExecutable(string name) => (StatusCause.NotExecutable,
+        $"'{Printable.Of(name)}' is not executable: it lacks the execute bit; chmod +x it, or pass it as script:");
 
     /// <summary>Why a file in the working directory is not found by its name alone, and the remedy.</summary>
-    internal static string NotOnPath(string name) =>
-        $"'{Printable.Of(name)}' is in the working directory, which is not on PATH; write './{Printable.Of(name)}'";
+    internal static (StatusCause Cause, string Text) NotOnPath(string name) => (StatusCause.MissingProgram,
+        $"'{Printable.Of(name)}' is in the working directory, which is not on PATH; write './{Printable.Of(name)}'");
 
     /// <summary>The outcome, with a line that names such a cause if there is one.</summary>
-    /// <param name="otherHint">Finds another cause in the outcome's message.</param>
+    /// <param name="otherHint">Finds another cause in the program's output.</param>
     internal static PluginOutcome Add(PluginOutcome outcome, Workspace workspace, Func<string, string?> otherHint)
     {
         if (outcome.Code != ErrorCode.ExitCode || FileCalls.RealPath(workspace.WorkingDir) is not { } folder)
@@ -37,17 +37,23 @@ internal static partial class ScriptHints
         }
 
         ActivitySpec spec = workspace.Order.Spec;
-        string? hint = spec.Arguments
+        (StatusCause cause, string? hint) = spec.Arguments
             .SelectMany(argument => Token().Matches(argument).Select(name => name.Value).Prepend(argument))
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
             .Distinct().Take(MaxNames)
-            .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null)
-            ?? SandboxHint.For(outcome.Message) ?? otherHint(outcome.Message);
-        return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
-            ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
+            .Select(name => HintFor(name, folder, outcome.Facts)).FirstOrDefault(found => found is not null)
+            ?? (outcome.Facts.Cause, SandboxHint.For(outcome.Facts.Output) ?? otherHint(outcome.Facts.Output));
+
+        // The list of a map's failed elements has the reasons for which they did not start.
+        bool isNew = hint is not null && !outcome.Facts.Output.Contains(hint, StringComparison.Ordinal);
+        return outcome with
+        {
+            Message = isNew ? $"{outcome.Message}\n{MessageLayout.Hint}{hint}" : outcome.Message,
+            Facts = outcome.Facts with { Cause = cause },
+        };
     }
 
-    private static string? HintFor(string name, string folder, string message)
+    private static (StatusCause Cause, string? Text)? HintFor(string name, string folder, StatusFacts end)
     {
         if (FileCalls.RealPath(Path.Combine(folder, name)) is not { } path || !RefPath.IsWithin(path, folder)
             || FileCalls.Stat(path, follow: false) is not { IsFile: true } facts)
@@ -65,11 +71,13 @@ internal static partial class ScriptHints
         }
 
         bool isProgram = hasInterpreter || name.StartsWith("./", StringComparison.Ordinal);
+        bool didNotStart = end.ExitCode is 126 or 127
+            || end.Output.Contains("No such file or directory", StringComparison.Ordinal);
         return isProgram && !facts.IsExecutable && Mentions(Denied()) ? NotExecutable(name)
-            : line.EndsWith('\r') && (isShell || (hasInterpreter && NotStarted().IsMatch(message))) ? Crlf(name)
+            : line.EndsWith('\r') && (isShell || (hasInterpreter && didNotStart)) ? Crlf(name)
             : null;
 
-        bool Mentions(Regex symptom) => message.Split(name).Skip(1).Any(symptom.IsMatch);
+        bool Mentions(Regex symptom) => end.Output.Split(name).Skip(1).Any(symptom.IsMatch);
     }
 
     private static string FirstLineOf(string path)
@@ -98,7 +106,4 @@ internal static partial class ScriptHints
 
     [GeneratedRegex("^['’`]?: Permission denied")]
     private static partial Regex Denied();
-
-    [GeneratedRegex("exit code 12[67]|No such file or directory")]
-    private static partial Regex NotStarted();
 }

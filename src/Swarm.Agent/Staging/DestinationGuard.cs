@@ -3,6 +3,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 
@@ -13,8 +14,8 @@ namespace Swarm.Agent.Staging;
 /// <see cref="PathClaims"/> does that for the paths of one agent.
 /// </summary>
 /// <remarks>
-/// An attempt first announces its manifest in the log, as a progress note, and then compares it with the results and
-/// announcements that it finds there. Of two attempts that end together, at least the later one sees the other.
+/// An attempt first claims its manifest in the log, with a progress note, and then compares it with the results and
+/// claims that it finds there. Of two attempts that end together, at least the later one sees the other.
 /// </remarks>
 internal sealed class DestinationGuard(
     LocalAgentInfo self,
@@ -24,15 +25,14 @@ internal sealed class DestinationGuard(
     DataFabric fabric,
     TriggerOverwrites overwrites)
 {
-    private const string NotePrefix = "publishing ";
-
     private static readonly TimeSpan s_writeLimit = TimeSpan.FromMinutes(1);
 
     /// <summary>Compares destinations across the campaigns of a trigger.</summary>
     internal TriggerOverwrites Overwrites => overwrites;
 
-    /// <summary>The announcement of outputs. A later note of the attempt must end with it.</summary>
-    internal static string NoteOf(OutputManifest outputs) => $"{NotePrefix}{outputs.Digest}";
+    /// <summary>The announcement of outputs. A later note of the attempt must keep its claim.</summary>
+    internal static StatusNote NoteOf(OutputManifest outputs) =>
+        new("publishing its outputs", new StatusFacts { Claim = outputs.Digest });
 
     /// <summary>Announces and checks the outputs of an attempt of this agent.</summary>
     /// <returns>The files that a later activity has replaced, as when a lost result is computed again.</returns>
@@ -46,8 +46,9 @@ internal sealed class DestinationGuard(
                 // The core repeats the note in its own reports, but would send the first one seconds later.
                 RunReport report = new(order.Activity, order.Attempt, state, note);
                 await mailbox.PostAsync(new AgentInput.RunAdvanced(report), cancellationToken);
-                return new LogEntry.Running(
-                    await reader.QueryAsync((core, _) => core.Self, cancellationToken), [report]);
+                return await reader.QueryAsync(
+                    (core, _) => new LogEntry.Running(core.Self, [report.For(core.Queries.Protocol)]),
+                    cancellationToken);
             },
             cancellationToken);
 
@@ -57,8 +58,12 @@ internal sealed class DestinationGuard(
         RunOrder order, OutputManifest outputs, string site, CancellationToken cancellationToken) => ClaimAsync(
             order,
             outputs,
-            note => Task.FromResult<LogEntry>(new LogEntry.DelegationsReported(
-                site, [new RunReport(order.Activity, order.Attempt, ActivityState.Running, note)], [])),
+            async note =>
+            {
+                RunReport report = new(order.Activity, order.Attempt, ActivityState.Running, note);
+                int protocol = await reader.QueryAsync((core, _) => core.Queries.Protocol, cancellationToken);
+                return new LogEntry.DelegationsReported(site, [report.For(protocol)], []);
+            },
             cancellationToken);
 
     /// <summary>
@@ -94,7 +99,7 @@ internal sealed class DestinationGuard(
     private async Task<IReadOnlySet<(DataRef Output, string Below)>> ClaimAsync(
         RunOrder order,
         OutputManifest outputs,
-        Func<string, Task<LogEntry>> announce,
+        Func<StatusNote, Task<LogEntry>> announce,
         CancellationToken cancellationToken)
     {
         HashSet<(DataRef Output, string Below)> superseded = [];
@@ -229,16 +234,12 @@ internal sealed class DestinationGuard(
         }
     }
 
-    private static Digest? ListOf(ActivitySnapshot state)
+    private static Digest? ListOf(ActivitySnapshot state) => state.State switch
     {
-        if (state.State is not (ActivityState.StagingIn or ActivityState.Running))
-        {
-            return state.State == ActivityState.Completed ? state.Outputs?.Digest : null;
-        }
-
-        return state.ReportedNote.Split(NotePrefix) is [_, .., var last]
-            && Digest.TryParse(last, out Digest announced) ? announced : null;
-    }
+        ActivityState.StagingIn or ActivityState.Running => state.Facts.Claim,
+        ActivityState.Completed => state.Outputs?.Digest,
+        _ => null,
+    };
 
     /// <summary>A destination of this activity, and one of another that overlaps it.</summary>
     private sealed record Rival(DataRef Own, int Activity, DataRef Theirs);

@@ -50,6 +50,8 @@ internal static class InputCodec
                 Activity = Write(run.Report.Activity, run.Report.Attempt),
                 State = ModelCodec.Encode(run.Report.State),
                 Note = run.Report.Note,
+                Facts = FactsCodec.EncodeStored(run.Report.Facts, run.Report.Note),
+                Used = run.Report.Used is { } used ? ModelCodec.Encode(used) ?? new() : null,
                 Checkpoint = ResumeCodec.Write(run.Report.Checkpoint),
             },
         },
@@ -96,6 +98,8 @@ internal static class InputCodec
             ModelCodec.Decode(wire.Advanced.State),
             wire.Advanced.Note)
         {
+            Facts = FactsCodec.OfNote(wire.Advanced.Facts, wire.Advanced.Note),
+            Used = RunEntryCodec.ReadUsed(wire.Advanced.Used),
             Checkpoint = ResumeCodec.Read(wire.Advanced.Checkpoint),
         }),
         Kind.Ended => new InputCase.RunEnded(new RunResult(

@@ -95,6 +95,16 @@ internal static class RunEntryCodec
             {
                 wire.Checkpoints[i] = checkpoint;
             }
+
+            if (FactsCodec.EncodeStored(runs[i].Facts, runs[i].Note) is { } facts)
+            {
+                wire.Facts[i] = facts;
+            }
+
+            if (runs[i].Used is { } used)
+            {
+                wire.Used[i] = ModelCodec.Encode(used) ?? new();
+            }
         }
 
         return wire;
@@ -115,16 +125,31 @@ internal static class RunEntryCodec
         for (int i = 0; i < runs.Length; i++)
         {
             ActivityState state = ModelCodec.Decode(wire.State[i]);
+            string note = wire.Note.Count > 0 ? wire.Note[i] : "";
             runs[i] = state.IsOpen()
-                ? new RunReport(
-                    rows[i].Activity, rows[i].Attempt, state, wire.Note.Count > 0 ? wire.Note[i] : "")
+                ? new RunReport(rows[i].Activity, rows[i].Attempt, state, note)
                 {
+                    Facts = FactsCodec.OfNote(wire.Facts.GetValueOrDefault(i), note),
+                    Used = ReadUsed(wire.Used.GetValueOrDefault(i)),
                     Checkpoint = ResumeCodec.Read(wire.Checkpoints.GetValueOrDefault(i)),
                 }
                 : throw new FormatException($"a run does not report {state}");
         }
 
         return runs;
+    }
+
+    /// <summary>Invalid figures are left out and not refused, because older agents accept the entry.</summary>
+    internal static RunFigures? ReadUsed(Protocol.V1.RunFigures? wire)
+    {
+        try
+        {
+            return wire is null ? null : ModelCodec.Decode(wire);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
     }
 
     internal static Raw.Finished Write(LogEntry.Finished finished) =>

@@ -24,14 +24,23 @@ internal static class WorkerCodec
         Pending = { offer.Pending },
         Problems =
         {
-            offer.Problems.Select(one => new V1.WorkerOffer.Types.Problem { Group = one.Group, Text = one.Problem }),
+            offer.Problems.Select(one => new V1.WorkerOffer.Types.Problem
+            {
+                Group = one.Group,
+                Text = one.Text,
+                IsSuspended = one.IsSuspended,
+            }),
         },
     };
 
     internal static WorkerOffer Read(V1.WorkerOffer wire) => wire.Shapes.Count <= WorkerOffer.MaxShapes
         ? new WorkerOffer([.. wire.Shapes.Select(Read)], Read(wire.Total), wire.IsExclusive)
         {
-            Problems = [.. wire.Problems.Take(WorkerOffer.MaxShapes).Select(one => (one.Group, one.Text))],
+            Problems =
+            [
+                .. wire.Problems.Take(WorkerOffer.MaxShapes).Select(one => one.HasIsSuspended
+                    ? new GroupProblem(one.Group, one.Text, one.IsSuspended) : GroupProblem.Read(one.Group, one.Text)),
+            ],
             Pending = [.. wire.Pending],
         }
         : throw new FormatException($"an offer has more than {WorkerOffer.MaxShapes} shapes of workers");

@@ -98,9 +98,9 @@ public static class AnalysisContextReader
             TryAsync(async token => trace.Remote.Length == 0 ? [] : (await client.Sites.ListAsync(token)).Sites);
         Task<IReadOnlyDictionary<ActivityKind, KindBaseline>?> baselines =
             TryAsync(token => client.ReadBaselinesAsync(trace, token));
-        Task<Dictionary<int, IReadOnlyList<string>>> explanations = EachAsync(
+        Task<Dictionary<int, Explanation>> explanations = EachAsync(
             StallRule.Sample(trace).Take(MaxExplained),
-            async (activity, token) => (await client.ExplainActivityAsync(trace.Id, activity, token)).Reasons);
+            (activity, token) => client.ExplainActivityAsync(trace.Id, activity, token));
         TracedActivity[] failed = !trace.HasMessages ? [] :
         [
             .. trace.Activities.Where(one => one.State == ActivityState.Failed).OrderBy(one => one.SinceMicros)
@@ -112,7 +112,7 @@ public static class AnalysisContextReader
                 (await client.ShowActivityAsync(trace.Id, activity, token)).Command, []).ToArray());
         Task<Dictionary<int, string>> tails = EachAsync(
             failed.Where(one => one.Code == ErrorCode.ExitCode
-                && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),
+                && FailureClassifier.Of(one.Code, one.Message, one.Facts).Rule == FailureRule.ExitCode),
             (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
 
         Task<IReadOnlyList<MissingResult>?> lost = TryAsync(token =>

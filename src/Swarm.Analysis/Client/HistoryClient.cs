@@ -1,4 +1,5 @@
 using Swarm.Analysis.Traces;
+using Swarm.Protocol;
 using Swarm.Sdk;
 using V1 = Swarm.Protocol.V1;
 
@@ -216,6 +217,8 @@ public static class HistoryClient
                 micros, page.Activities[i], (ActivityState)page.States[i], page.Attempts[i], agent)
             {
                 Code = (ErrorCode)page.Codes[i],
+                Facts = !hasMessage ? StatusFacts.None
+                    : message < page.Facts.Count ? FactsCodec.Decode(page.Facts[message]) : null,
                 Message = hasMessage ? page.Messages[message++] : null,
                 Figures = at < 0 ? null
                     : page.Workers.TryGetValue(i, out string? worker) ? FiguresAt(page.Figures, at).OnWorker(worker)

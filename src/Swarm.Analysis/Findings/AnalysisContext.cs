@@ -27,8 +27,8 @@ public sealed record AnalysisContext
     public bool IsLogConnected { get; init; } = true;
 
     /// <summary>The agent's explanations of some activities that wait.</summary>
-    public IReadOnlyDictionary<int, IReadOnlyList<string>> Explanations { get; init; } =
-        ReadOnlyDictionary<int, IReadOnlyList<string>>.Empty;
+    public IReadOnlyDictionary<int, Explanation> Explanations { get; init; } =
+        ReadOnlyDictionary<int, Explanation>.Empty;
 
     /// <summary>The end of the output of some failed activities.</summary>
     public IReadOnlyDictionary<int, string> LogTails { get; init; } = ReadOnlyDictionary<int, string>.Empty;

@@ -26,8 +26,7 @@ internal sealed class CauseTable
     {
         // The remedy for a limit is specific to the kind, and without a message the kind is all that is known.
         bool isByKind = diagnosis.Rule == FailureRule.OutOfMemory || diagnosis.Rule == FailureRule.TimedOut
-            || diagnosis.Evidence.Length == 0 || diagnosis.Evidence == diagnosis.Status
-            || diagnosis.Evidence.StartsWith($"{diagnosis.Status} in line ", StringComparison.Ordinal);
+            || diagnosis.Evidence.Length == 0 || diagnosis.IsOfStep;
         return (diagnosis.Rule.Id, diagnosis.Status, isByKind ? kind : Signature(diagnosis.Evidence, name));
     }
 
@@ -35,23 +34,35 @@ internal sealed class CauseTable
         _causes, KeyOf(setback.Diagnosis, setback.Activity.Definition.Kind.Name, setback.Activity.Name), out _)
         ??= new Cause(setback.Diagnosis.Rule);
 
-    // The classifier's inputs, without the numbers that it ignores: all but exit codes, signals and HTTP statuses.
+    // The classifier's inputs, without the numbers in texts that it ignores: all but HTTP statuses.
     private ReadOnlySpan<char> ShapeOf(Setback setback)
     {
-        ReadOnlySpan<char> text = FailureClassifier.WithoutWorkspace(setback.Message);
-        string kind = setback.Activity.Definition.Kind.Name;
-        int length = 3 + kind.Length;
-        _shape = _shape.Length < length + text.Length ? new char[2 * (length + text.Length)] : _shape;
-        (_shape[0], _shape[1], _shape[2]) =
-            ((char)setback.Code, setback.IsNearMemoryLimit ? '1' : '0', (char)kind.Length);
-        kind.CopyTo(_shape.AsSpan(3));
+        (StatusFacts facts, string kind) = (setback.Facts, setback.Activity.Definition.Kind.Name);
+        ReadOnlySpan<char> message = setback.Message;
+        ReadOnlySpan<char> head = message.IndexOf('\n') is >= 0 and int end ? message[..end] : message;
+        ReadOnlySpan<char> start =
+        [
+            (char)setback.Code, (char)facts.Cause, (char)(facts.ExitCode ?? -1), (char)(facts.Signal ?? -1),
+            setback.IsNearMemoryLimit ? '1' : '0', facts.Worker is null ? '0' : '1', (char)facts.Exception.Length,
+            (char)kind.Length,
+        ];
+        int most = start.Length + kind.Length + head.Length + 1 + facts.Output.Length;
+        _shape = _shape.Length < most ? new char[2 * most] : _shape;
+        start.CopyTo(_shape);
+        kind.CopyTo(_shape.AsSpan(start.Length));
+        int length = Append(head, start.Length + kind.Length);
+        _shape[length++] = '\n';
+        return _shape.AsSpan(0, Append(facts.Output, length));
+    }
+
+    private int Append(ReadOnlySpan<char> text, int length)
+    {
         while (!text.IsEmpty)
         {
             int start = text.IndexOfAnyInRange('0', '9') is >= 0 and int digit ? digit : text.Length;
             int end =
                 text[start..].IndexOfAnyExceptInRange('0', '9') is >= 0 and int count ? start + count : text.Length;
-            bool isKept = start == end || text[start..end] is "401" or "403"
-                || text[..start].EndsWith("code ") || text[..start].EndsWith("signal ");
+            bool isKept = start == end || text[start..end] is "401" or "403";
             text[..(isKept ? end : start)].CopyTo(_shape.AsSpan(length));
             length += isKept ? end : start;
             if (!isKept)
@@ -62,7 +73,7 @@ internal sealed class CauseTable
             text = text[end..];
         }
 
-        return _shape.AsSpan(0, length);
+        return length;
     }
 
     // The words of a line, without those that have a digit or are part of the activity's name.

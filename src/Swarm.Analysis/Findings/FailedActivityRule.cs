@@ -75,9 +75,9 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         FailureRule rule = diagnosis.Rule.WordedFor(
             group.All(one => one.Activity.Definition.Kind.IsBatchJob), first.Attempt?.Site);
         if (rule == FailureRule.WaitExpired
-            && group.Select(one => WaitText.ExpiredIn(one.Message)).Distinct().ToArray() is [{ } awaited])
+            && group.Select(one => one.Facts.Wait).Distinct().ToArray() is [{ } wait])
         {
-            rule = FailureRule.ExpiredFor(AnalysisScope.Line(awaited));
+            rule = FailureRule.ExpiredFor(wait);
         }
 
         int[] activities = Setback.ActivitiesOf(group.Prepend(first));
@@ -167,13 +167,12 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             yield return AnalysisScope.NoMessage;
         }
 
-        if (FailureClassifier.PlaceOf(first.Message) is { Length: > 0 } place)
+        if (first.Facts is { Exception: "", IsOfPart: false, Location: [_, ..] line })
         {
-            yield return AnalysisScope.Line($"The script failed {place}.");
+            yield return AnalysisScope.Line($"The script failed in {line}.");
         }
 
-        if (rule == FailureRule.MissingOutput && first.Message.Split('\n') is [_, var created, ..]
-            && !created.StartsWith("workspace kept", StringComparison.Ordinal) && created.Length > 0)
+        if (rule == FailureRule.MissingOutput && first.Facts.Output.Split('\n')[0] is [_, ..] created)
         {
             yield return AnalysisScope.Line($"{char.ToUpperInvariant(created[0])}{created[1..]}.");
         }
@@ -194,8 +193,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         yield return first.Attempt is { Figures.RunMicros: > 0 } attempt && first.Code != ErrorCode.CannotStart
             ? scope.LogsStep(first.Activity, attempt)
             : scope.ActivityStep("See its inputs and attempts", "show", first.Activity);
-        if (first.IsFinal && scope.Trace.IsFromPegasus
-            && first.Message.Contains(PegasusTerms.CheckpointSaved, StringComparison.Ordinal))
+        if (first.IsFinal && scope.Trace.IsFromPegasus && first.Facts.HasSavedCheckpoint)
         {
             yield return scope.RetryStep("If it only stopped for a checkpoint, raise dagman.retry, or continue it now");
         }

@@ -16,7 +16,9 @@ public static class FailureCauses
         return failed.Index()
             .GroupBy(
                 one => CauseTable.KeyOf(
-                    FailureClassifier.Of(one.Item.Code, one.Item.Message), kinds.NameOf(one.Index), one.Item.Name),
+                    FailureClassifier.Of(one.Item.Code, one.Item.Message, one.Item.Facts),
+                    kinds.NameOf(one.Index),
+                    one.Item.Name),
                 one => one.Item)
             .Select(group => group.ToArray());
     }

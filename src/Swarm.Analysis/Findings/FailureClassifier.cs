@@ -1,80 +1,64 @@
-using System.Text.RegularExpressions;
-
 namespace Swarm.Analysis.Findings;
 
 /// <summary>
-/// Explains one failure. The error code decides; the text only refines the codes that cover several causes.
+/// Explains one failure. The error code decides; its facts, with the output of its program, refine the codes that
+/// cover several causes. The message is only quoted.
 /// </summary>
-internal static partial class FailureClassifier
+internal static class FailureClassifier
 {
-    private const string WorkspaceNote = "\nworkspace kept on ";
     private const int SignalBase = 128;
 
-    /// <param name="message">The agent's message: a summary line, then the last lines of the program's output.</param>
     /// <param name="isNearMemoryLimit">Whether its peak memory was close to its request.</param>
-    internal static Diagnosis Of(ErrorCode code, string message, bool isNearMemoryLimit = false)
+    internal static Diagnosis Of(ErrorCode code, string message, StatusFacts facts, bool isNearMemoryLimit = false)
     {
-        ReadOnlySpan<char> text = WithoutWorkspace(message);
-        int newline = text.IndexOf('\n');
-        ReadOnlySpan<char> head = newline < 0 ? text : text[..newline];
-        head = head.EndsWith(" ends:") && head.LastIndexOf(';') is > 0 and int cut ? head[..cut] : head;
+        string head = MessageLayout.Headline(message);
         if (code is ErrorCode.ExitCode or ErrorCode.Signal)
         {
-            return OfProgram(code, head, text, newline < 0 ? [] : text[(newline + 1)..], isNearMemoryLimit);
+            Diagnosis own = OfProgram(code, head, facts, isNearMemoryLimit);
+            return RuleOf(facts.Cause) is not { } hinted ? own
+                : new(hinted, MessageLayout.HintOf(message) ?? own.Evidence, own.Status) { IsOfStep = true };
         }
 
-        Diagnosis? signal = code is ErrorCode.CannotStart or ErrorCode.DiskFull or ErrorCode.NotAllowed
-            or ErrorCode.PeerRefused ? OutputSignals.Find(text) : null;
-        FailureRule rule = code switch
+        Diagnosis? signal = code == ErrorCode.CannotStart ? OutputSignals.Find(facts.Output) : null;
+        FailureRule rule = (code, facts.Cause) switch
         {
-            ErrorCode.CannotStart => signal?.Rule is { } known && known != FailureRule.FileNotFound
+            (ErrorCode.CannotStart, StatusCause.None) => signal?.Rule is { } known && known != FailureRule.FileNotFound
                 ? known : FailureRule.CannotStart,
-            ErrorCode.OutOfMemory => FailureRule.OutOfMemory,
-            ErrorCode.TimedOut => FailureRule.TimedOut,
-            ErrorCode.DiskFull => FailureRule.DiskFull,
-            ErrorCode.WaitExpired => FailureRule.WaitExpired,
-            ErrorCode.OutputMissing => FailureRule.MissingOutput,
-            ErrorCode.CampaignInvalid => FailureRule.NotGenerated,
-            ErrorCode.OutputRejected => FailureRule.RejectedOutput,
-            ErrorCode.InputMissing => FailureRule.MissingInput,
-            ErrorCode.BadReference when head.Contains("' has changed since", StringComparison.Ordinal) =>
-                FailureRule.ChangedInput,
-            ErrorCode.BadReference => head.Contains("' did not produce '", StringComparison.Ordinal)
-                || head.Contains("' does not exist", StringComparison.Ordinal)
-                || head.StartsWith("the input is not available")
-                    ? FailureRule.MissingInput : FailureRule.BadReference,
-            ErrorCode.ChecksumMismatch => FailureRule.Checksum,
-            ErrorCode.TransferFailed => FailureRule.Transfer,
-            ErrorCode.PeerUnreachable => FailureRule.Network,
-            ErrorCode.PeerRefused => signal?.Rule == FailureRule.Tls ? FailureRule.Tls : FailureRule.Credentials,
-            ErrorCode.NotAllowed =>
-                signal?.Rule == FailureRule.Credentials ? FailureRule.Credentials : FailureRule.NotAllowed,
-            ErrorCode.PluginRefused when head.StartsWith(WorkerNames.Outlasted)
-                || head.StartsWith(WorkerNames.StepOutlasted) => FailureRule.Outlasted,
-            ErrorCode.PluginRefused =>
-                head.StartsWith("cannot load the module") ? FailureRule.MissingModule : FailureRule.PluginRefused,
-            ErrorCode.PluginFailed => FailureRule.PluginFailed,
-            ErrorCode.JobLost when head.StartsWith("worker ") => FailureRule.WorkerLost,
-            ErrorCode.JobLost or ErrorCode.Canceled => FailureRule.JobLost,
-            ErrorCode.Quarantined => FailureRule.CrashesAgents,
+            (ErrorCode.CannotStart, _) => RuleOf(facts.Cause) ?? FailureRule.CannotStart,
+            (ErrorCode.OutOfMemory, _) => FailureRule.OutOfMemory,
+            (ErrorCode.TimedOut, _) => FailureRule.TimedOut,
+            (ErrorCode.DiskFull, _) => FailureRule.DiskFull,
+            (ErrorCode.WaitExpired, _) => FailureRule.WaitExpired,
+            (ErrorCode.OutputMissing, _) => FailureRule.MissingOutput,
+            (ErrorCode.CampaignInvalid, _) => FailureRule.NotGenerated,
+            (ErrorCode.OutputRejected, _) => FailureRule.RejectedOutput,
+            (ErrorCode.InputMissing, _) or (ErrorCode.BadReference, StatusCause.MissingInput) =>
+                FailureRule.MissingInput,
+            (ErrorCode.BadReference, StatusCause.ChangedInput) => FailureRule.ChangedInput,
+            (ErrorCode.BadReference, _) => FailureRule.BadReference,
+            (ErrorCode.ChecksumMismatch, _) => FailureRule.Checksum,
+            (ErrorCode.TransferFailed, _) => FailureRule.Transfer,
+            (ErrorCode.PeerUnreachable, _) => FailureRule.Network,
+            (ErrorCode.PeerRefused or ErrorCode.NotAllowed, StatusCause.UntrustedCertificate) => FailureRule.Tls,
+            (ErrorCode.PeerRefused, _) or (ErrorCode.NotAllowed, StatusCause.AccessDenied) => FailureRule.Credentials,
+            (ErrorCode.NotAllowed, _) => FailureRule.NotAllowed,
+            (ErrorCode.PluginRefused, StatusCause.AllocationTooShort) => FailureRule.Outlasted,
+            (ErrorCode.PluginRefused, StatusCause.MissingModule) => FailureRule.MissingModule,
+            (ErrorCode.PluginRefused, _) => FailureRule.PluginRefused,
+            (ErrorCode.PluginFailed, _) => FailureRule.PluginFailed,
+            (ErrorCode.JobLost, _) when facts.Worker is not null => FailureRule.WorkerLost,
+            (ErrorCode.JobLost or ErrorCode.Canceled, _) => FailureRule.JobLost,
+            (ErrorCode.Quarantined, _) => FailureRule.CrashesAgents,
             _ => FailureRule.Infrastructure,
         };
-        return new Diagnosis(rule, signal?.Rule == rule ? signal.Evidence : head.ToString());
+        signal ??= code == ErrorCode.DiskFull ? OutputSignals.Find(facts.Output) : null;
+        return new Diagnosis(rule, signal?.Rule == rule ? signal.Evidence : head);
     }
-
-    /// <summary>A message without its last line, if that names the kept workspace.</summary>
-    internal static ReadOnlySpan<char> WithoutWorkspace(ReadOnlySpan<char> message) =>
-        message.LastIndexOf(WorkspaceNote) is >= 0 and int last
-        && message[(last + 1)..].IndexOf('\n') == message[(last + 1)..].IndexOf("\nhint: ")
-            ? message[..last] : message;
-
-    /// <summary>The words of a message that name a script's line, such as "in line 2 (sort)"; else empty.</summary>
-    internal static string PlaceOf(string message) => Place().Match(message).Groups[1].Value;
 
     /// <summary>Looks for the cause in more output than the message has, if the message showed none.</summary>
     internal static Diagnosis Refine(Diagnosis diagnosis, string logTail)
     {
-        if (diagnosis.Rule != FailureRule.ExitCode || !OutputSignals.ErrorLine(diagnosis.Evidence).IsEmpty)
+        if (diagnosis.Rule != FailureRule.ExitCode || diagnosis.IsErrorLine)
         {
             return diagnosis;
         }
@@ -85,22 +69,39 @@ internal static partial class FailureClassifier
             : diagnosis;
     }
 
-    private static Diagnosis OfProgram(
-        ErrorCode code, ReadOnlySpan<char> head, ReadOnlySpan<char> text, ReadOnlySpan<char> tail, bool isNearLimit)
+    // The causes that an agent finds in the file of a program.
+    private static FailureRule? RuleOf(StatusCause cause) => cause switch
     {
-        if (head.StartsWith("exit code 0, but "))
+        StatusCause.MissingProgram => FailureRule.CommandNotFound,
+        StatusCause.NotExecutable => FailureRule.NotExecutable,
+        StatusCause.LineEndings => FailureRule.LineEndings,
+        StatusCause.WrongArchitecture => FailureRule.WrongArchitecture,
+        StatusCause.MissingLibrary => FailureRule.MissingLibrary,
+        _ => null,
+    };
+
+    private static Diagnosis OfProgram(ErrorCode code, string head, StatusFacts facts, bool isNearLimit)
+    {
+        ReadOnlySpan<char> output = facts.Output;
+        ReadOnlySpan<char> first = output.IndexOf('\n') is >= 0 and int end ? output[..end] : output;
+        if (facts.Cause == StatusCause.FailurePattern)
         {
-            ReadOnlySpan<char> matched = tail.IndexOf('\n') is >= 0 and int end ? tail[..end] : tail;
-            return new Diagnosis(FailureRule.FailurePattern, $"{head} {matched}".TrimEnd());
+            return new Diagnosis(FailureRule.FailurePattern, $"{head} {first}".TrimEnd());
         }
 
-        // Only the summary line of a C# function has the exception's place.
-        if (Thrown().IsMatch(head))
+        // The output of a C# function begins with its exception.
+        if (facts.Exception.Length > 0)
         {
-            return new Diagnosis(OutputSignals.Find(head)?.Rule ?? FailureRule.Exception, head.ToString());
+            return new Diagnosis(OutputSignals.Find(first)?.Rule ?? FailureRule.Exception, first.ToString());
         }
 
-        (string status, int exit) = StatusOf(head);
+        // A signal is counted as a shell reports it.
+        (string status, int exit) = facts switch
+        {
+            { ExitCode: { } number } => ($"exit code {number}", number),
+            { Signal: { } number } => ($"signal {number}", SignalBase + number),
+            _ => ("", -1),
+        };
         FailureRule? byStatus = exit switch
         {
             SignalBase + 9 => isNearLimit ? FailureRule.OutOfMemory : FailureRule.Killed,
@@ -116,43 +117,27 @@ internal static partial class FailureClassifier
         };
 
         // A shell words a missing or non-executable program like any other file that it cannot open.
-        if (OutputSignals.Find(text) is { } signal
+        if (OutputSignals.Find(output) is { } signal
             && (exit != SignalBase + 9 || signal.Rule == FailureRule.OutOfMemory))
         {
             bool isVague = signal.Rule == FailureRule.FileNotFound || signal.Rule == FailureRule.Permission;
             return new Diagnosis(isVague ? byStatus ?? signal.Rule : signal.Rule, signal.Evidence, status);
         }
 
-        ReadOnlySpan<char> line = OutputSignals.ErrorLine(tail);
+        ReadOnlySpan<char> line = OutputSignals.ErrorLine(output);
+        bool isErrorLine = !line.IsEmpty;
         FailureRule rule = byStatus
-            ?? (OutputSignals.HasStackTrace(tail) ? FailureRule.Exception
-                : exit == 2 && tail.Contains("usage:", StringComparison.OrdinalIgnoreCase) ? FailureRule.Usage
+            ?? (OutputSignals.HasStackTrace(output) ? FailureRule.Exception
+                : exit == 2 && output.Contains("usage:", StringComparison.OrdinalIgnoreCase) ? FailureRule.Usage
                 : FailureRule.ExitCode);
 
         // The last line before a signal is rarely related to it.
-        line = line.IsEmpty && (byStatus is null || exit <= SignalBase) ? tail[(tail.LastIndexOf('\n') + 1)..] : line;
-        return new Diagnosis(rule, (line.IsEmpty ? head : line).ToString(), status);
-    }
-
-    // A signal is returned as a shell reports it.
-    private static (string Status, int Exit) StatusOf(ReadOnlySpan<char> head)
-    {
-        foreach (ValueMatch match in Status().EnumerateMatches(head))
+        line = isErrorLine || (byStatus is not null && exit > SignalBase)
+            ? line : output[(output.LastIndexOf('\n') + 1)..];
+        return new Diagnosis(rule, line.IsEmpty ? head : line.ToString(), status)
         {
-            ReadOnlySpan<char> status = head.Slice(match.Index, match.Length);
-            int number = int.Parse(status[(status.LastIndexOf(' ') + 1)..], provider: null);
-            return (status.ToString(), status[0] == 's' ? SignalBase + number : number);
-        }
-
-        return ("", -1);
+            IsErrorLine = isErrorLine,
+            IsOfStep = line.IsEmpty && facts.ExitCode is not null,
+        };
     }
-
-    [GeneratedRegex(@"\A[^\s:]+ in [^:]+:[0-9]+: ")]
-    private static partial Regex Thrown();
-
-    [GeneratedRegex("(?:exit code|signal) [0-9]{1,3}")]
-    private static partial Regex Status();
-
-    [GeneratedRegex(@"^(?:exit code [0-9]+|ended by [^;\n]*?) (in line [0-9]+(?: \([^)\n]*\))?)")]
-    private static partial Regex Place();
 }

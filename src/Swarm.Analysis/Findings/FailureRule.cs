@@ -177,13 +177,22 @@ internal sealed record FailureRule(
         "infrastructure", "the swarm could not run it", "Check the agents and the broker", FaultOrigin.Swarm);
 
     /// <summary>The rule for an expired wait, in words that name what was awaited.</summary>
-    internal static FailureRule ExpiredFor(string subject) => WaitExpired with
+    internal static FailureRule ExpiredFor(Wait wait)
     {
-        Problem = $"the wait for {subject} expired",
-        Advice = (subject == Outage.FullDisk.Subject ? "Free some space"
-            : subject.Contains("://", StringComparison.Ordinal) ? $"Check the address, or bring {subject} back"
-            : $"Bring {subject} back") + "; .WaitsUpTo(…) allows a longer wait",
-    };
+        string awaited = AnalysisScope.Line(wait.Awaited);
+        string remedy = wait switch
+        {
+            { Kind: WaitKind.Disk } => "Free some space",
+            { Kind: WaitKind.Server } when Uri.IsWellFormedUriString(wait.Subject, UriKind.Absolute) =>
+                $"Check the address, or bring {awaited} back",
+            _ => $"Bring {awaited} back",
+        };
+        return WaitExpired with
+        {
+            Problem = $"the wait for {awaited} expired",
+            Advice = $"{remedy}; .WaitsUpTo(…) allows a longer wait",
+        };
+    }
 
     /// <summary>The same rule in words that name the batch system or the linked site, if one took part.</summary>
     internal FailureRule WordedFor(bool isBatchJob, string? site)

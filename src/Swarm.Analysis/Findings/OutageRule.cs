@@ -1,4 +1,4 @@
-using Swarm.Analysis.Traces;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Analysis.Findings;
 
@@ -11,14 +11,11 @@ internal static class OutageRule
     internal static IEnumerable<Finding> Find(AnalysisScope scope) =>
         from wait in scope.Context.Waits
         where wait.Remedy.Length > 0
-            && (wait.Reason.Contains("waiting until", StringComparison.Ordinal) || WaitText.IsSuspension(wait.Reason))
+            && wait.Facts.Wait is { IsOutage: true } or { Kind: WaitKind.Lease or WaitKind.Suspension }
         from first in scope.Trace.Activities.Where(one => one.Name == wait.Activity).Take(1)
         where !first.State.IsFinal()
-        let what = AnalysisScope.Line(WaitText.Describe(wait.Reason))
-        let title = wait.Count == 1 ? $"{wait.Subject} waits {what}"
-            : $"{wait.Subject} wait {what.Replace(" until ", ", the first until ", StringComparison.Ordinal)}"
         select scope.WithBlocked(
-            new Finding(Waiting, Severity.Warning, title)
+            new Finding(Waiting, Severity.Warning, TitleOf(wait, wait.Facts.Wait!))
             {
                 Origin = FaultOrigin.Swarm,
                 Evidence = AnalysisScope.Line(wait.Reason),
@@ -28,4 +25,11 @@ internal static class OutageRule
                     [new NextStep(AnalysisScope.Line(char.ToUpperInvariant(wait.Remedy[0]) + wait.Remedy[1..]))],
             },
             [first.Index]);
+
+    private static string TitleOf(CampaignWait group, Wait wait)
+    {
+        string awaited = AnalysisScope.Line(group.Facts.Worker is null ? wait.Awaited : $"a worker of {wait.Awaited}");
+        string until = wait.Until is null ? "" : $"{(group.Count == 1 ? "" : ", the first")} until {wait.Deadline}";
+        return $"{group.Subject} {(group.Count == 1 ? "waits" : "wait")} for {awaited}{until}";
+    }
 }

@@ -8,8 +8,7 @@ internal static class OutputSignals
     // In order of precedence: a missing program is often followed by a missing file, and not the other way round.
     private static readonly (FailureRule Rule, string[] Phrases)[] s_signals =
     [
-        (FailureRule.LineEndings, ["has Windows line endings", @"$'\r'"]),
-        (FailureRule.NotExecutable, ["' is not executable", "is a folder; name a program"]),
+        (FailureRule.LineEndings, [@"$'\r'"]),
         (FailureRule.DiskFull, ["No space left on device", "Disk quota exceeded"]),
         (FailureRule.GpuMemory, ["CUDA out of memory", "CUDA_ERROR_OUT_OF_MEMORY", "CUDA error: out of memory",
             "HIP out of memory", "OOM when allocating tensor"]),
@@ -17,15 +16,13 @@ internal static class OutputSignals
             "cannot allocate vector of size", "out of memory", "memory exhausted"]),
         (FailureRule.OpenFiles, ["Too many open files"]),
         (FailureRule.MissingLibrary, ["error while loading shared libraries", "cannot open shared object file",
-            "version `GLIBC", "version `CXXABI", "undefined symbol:", "needs a loader that does not exist"]),
+            "version `GLIBC", "version `CXXABI", "undefined symbol:"]),
         (FailureRule.MissingModule, ["ModuleNotFoundError", "ImportError", "No module named", " in @INC",
             "there is no package called", "Cannot find module", "ClassNotFoundException", "NoClassDefFoundError"]),
-        (FailureRule.WrongArchitecture, ["Exec format error", "is not an executable for this machine",
-            "cannot execute binary file", "Illegal instruction"]),
+        (FailureRule.WrongArchitecture, ["Exec format error", "cannot execute binary file", "Illegal instruction"]),
         (FailureRule.ContainerImage, ["manifest unknown", "pull access denied", "Unable to find image",
             "Cannot connect to the Docker daemon", "OCI runtime", "container runtime"]),
-        (FailureRule.CommandNotFound, ["command not found", "is not on PATH", "bad interpreter",
-            "names in its #! line", "or write a path this agent has"]),
+        (FailureRule.CommandNotFound, ["command not found", "bad interpreter"]),
         (FailureRule.License, ["license server", "licence server", "License checkout failed", "FLEXlm"]),
         (FailureRule.Tls, ["certificate verify failed", "SSL certificate problem", "untrusted certificate",
             "x509: certificate"]),

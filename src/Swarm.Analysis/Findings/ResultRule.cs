@@ -55,7 +55,8 @@ internal static class ResultRule
     // The leftovers of a step are one finding, whatever their names.
     private static string KindOfWarning(TracedActivity activity) => string.Join(
         '\n',
-        activity.Message.Split('\n').Select(line => Leftovers.IsWarning(line) ? activity.Definition.Kind.Name : line));
+        activity.Message.Split('\n')
+            .Select((line, index) => index == activity.Facts.LeftoverLine ? activity.Definition.Kind.Name : line));
 
     private static Finding Describe(AnalysisScope scope, TracedActivity[] warned)
     {
@@ -69,7 +70,7 @@ internal static class ResultRule
             Micros = warned[0].SinceMicros,
             NextSteps =
             [
-                .. warned.Where(one => Leftovers.AreKept(one.Message)).Take(1)
+                .. warned.Where(one => one.Facts.AreLeftoversKept).Take(1)
                     .Select(_ => scope.Step("Fetch those files", Leftovers.FetchArguments(scope.Trace.Id))),
                 scope.ActivityStep("See its command and outputs", "show", warned[0]),
             ],

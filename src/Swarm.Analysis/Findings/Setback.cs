@@ -6,8 +6,6 @@ namespace Swarm.Analysis.Findings;
 /// <summary>An attempt that failed or was requeued, or the failure of an activity that had no open attempt.</summary>
 internal sealed class Setback
 {
-    private const string RequeuedPrefix = "; last: ";
-
     private readonly CauseTable _causes;
     private CauseTable.Cause? _cause;
     private Diagnosis? _diagnosis;
@@ -15,18 +13,18 @@ internal sealed class Setback
     private Setback(TracedActivity activity, TracedAttempt? attempt, bool isFinal, CauseTable causes)
     {
         (Activity, Attempt, IsFinal, _causes) = (activity, attempt, isFinal, causes);
-        (Code, Message) = attempt is null ? (activity.Code, activity.Message) : (attempt.Code, attempt.Message);
+        (Code, Message, Facts) = attempt is null
+            ? (activity.Code, activity.Message, activity.Facts) : (attempt.Code, attempt.Message, attempt.Facts);
 
         // The wait for an absent output counts only towards the loss of its holder.
-        IsExplained = attempt?.Outcome() == AttemptOutcome.Requeued && WaitText.SubjectIn(Message) is not null;
+        IsExplained = attempt is { MetOutage: true };
         if (Code == ErrorCode.TooManyReleases)
         {
-            // The ledger keeps only the message of the last requeue, whose code is that of an earlier one.
-            string last = Message = Message.IndexOf(RequeuedPrefix, StringComparison.Ordinal) is >= 0 and int at
-                ? Message[(at + RequeuedPrefix.Length)..] : Message;
+            // An older log lacks the code of the last requeue, so that of a like one stands for it.
             TracedAttempt[] requeued = [.. activity.Attempts.Where(one => one.Outcome() == AttemptOutcome.Requeued)];
-            Code = (requeued.LastOrDefault(one => one.Message == last) ?? requeued.LastOrDefault())?.Code
-                ?? (attempt is null ? ErrorCode.InputMissing : Code);
+            Code = Facts.LastCode != ErrorCode.None ? Facts.LastCode
+                : (requeued.LastOrDefault(one => one.Facts == Facts) ?? requeued.LastOrDefault())?.Code
+                    ?? (attempt is null ? ErrorCode.InputMissing : Code);
         }
     }
 
@@ -42,6 +40,8 @@ internal sealed class Setback
 
     internal string Message { get; }
 
+    internal StatusFacts Facts { get; }
+
     internal string Agent => Attempt?.Agent ?? "";
 
     internal long Micros => Attempt?.EndedMicros ?? Activity.SinceMicros;
@@ -55,7 +55,7 @@ internal sealed class Setback
         && Attempt?.Figures?.Usage.PeakMemoryBytes >= 0.95 * limit;
 
     /// <summary>Its own diagnosis, which costs more than <see cref="Cause"/>.</summary>
-    internal Diagnosis Diagnosis => _diagnosis ??= FailureClassifier.Of(Code, Message, IsNearMemoryLimit);
+    internal Diagnosis Diagnosis => _diagnosis ??= FailureClassifier.Of(Code, Message, Facts, IsNearMemoryLimit);
 
     internal CauseTable.Cause Cause => _cause ??= _causes.Of(this);
 
@@ -77,7 +77,7 @@ internal sealed class Setback
 
                 // A try during an outage is neither the activity's fault nor its agent's.
                 if (attempt.Outcome() == AttemptOutcome.Failed
-                    || (attempt.Outcome() == AttemptOutcome.Requeued && Outage.SubjectIn(attempt.Message) is null))
+                    || (attempt.Outcome() == AttemptOutcome.Requeued && attempt.Facts.Wait is not { IsOutage: true }))
                 {
                     bool isLast = i == activity.Attempts.Count - 1 && attempt.State == ActivityState.Failed;
                     all.Add(new Setback(activity, attempt, hasFailed && isLast, causes));

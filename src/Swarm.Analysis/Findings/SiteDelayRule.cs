@@ -24,9 +24,9 @@ internal static class SiteDelayRule
             ? scope.Context.Sites.FirstOrDefault(site => site.Name == name && site.State == "unreachable") : null;
 
     private static string? QuotaNoteOf(AnalysisScope scope, TracedActivity activity) =>
-        activity is { State: ActivityState.StagingIn, Latest: { Site: not null } open }
-            ? scope.Context.Explanations.GetValueOrDefault(activity.Index)?.FirstOrDefault(
-                reason => reason.StartsWith($"at {open.Agent}: the quota of ", StringComparison.Ordinal))
+        activity is { State: ActivityState.StagingIn, Latest.Site: not null }
+            ? scope.Context.Explanations.GetValueOrDefault(activity.Index)?.Waits
+                .FirstOrDefault(one => one.Wait.Kind == WaitKind.SiteQuota).Reason
             : null;
 
     private static IEnumerable<Finding> OfOutages(AnalysisScope scope)

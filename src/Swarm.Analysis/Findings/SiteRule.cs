@@ -15,23 +15,24 @@ internal static class SiteRule
         IEnumerable<Loss> returned =
             from setback in setbacks
             where setback is { Attempt.Site: not null, Code: ErrorCode.JobLost }
-            select new Loss(setback.Activity, setback.Attempt!, setback.Message, setback.Micros, setback);
+            select new Loss(
+                setback.Activity, setback.Attempt!, new(setback.Micros, setback.Message, setback.Facts.Cause), setback);
         IEnumerable<Loss> withdrawn =
             from activity in scope.Trace.Activities
             from attempt in activity.Attempts
             where IsWithdrawn(attempt)
-            select new Loss(activity, attempt, attempt.Withdrawal!.Message, attempt.Withdrawal.Micros, null);
+            select new Loss(activity, attempt, attempt.Withdrawal!, null);
         return
         [
-            .. returned.Concat(withdrawn).OrderBy(loss => loss.Micros)
-                .GroupBy(loss => (loss.Attempt.Site, Rule: RuleOf(loss.Attempt, loss.Message)))
+            .. returned.Concat(withdrawn).OrderBy(loss => loss.Why.Micros)
+                .GroupBy(loss => (loss.Attempt.Site, Rule: RuleOf(loss.Why.Cause)))
                 .Select(group => Describe(scope, group.Key.Rule, [.. group])),
         ];
     }
 
     /// <summary>Whether an outage or an unlink of its site cost a completed attempt its outputs.</summary>
     internal static bool IsWithdrawn(TracedAttempt attempt) =>
-        attempt is { Withdrawal: { } why, Site: not null } && RuleOf(attempt, why.Message) != Returned;
+        attempt is { Withdrawal: { } why, Site: not null } && RuleOf(why.Cause) != Returned;
 
     internal static string AdviceFor(string rule) => rule switch
     {
@@ -41,22 +42,13 @@ internal static class SiteRule
         _ => "If it happens again, ask your operator about that site",
     };
 
-    // The ledger's own messages are compared whole, since the others may quote a program's output.
-    private static string RuleOf(TracedAttempt attempt, string message)
+    private static string RuleOf(StatusCause cause) => cause switch
     {
-        string site = $"site {attempt.Site}";
-        if (message == $"{site} was unreachable for too long")
-        {
-            return Unreachable;
-        }
-
-        if (message == $"{site} was unlinked" || message == $"{site} has removed the link")
-        {
-            return Unlinked;
-        }
-
-        return message.StartsWith($"at {site}, the quota of ", StringComparison.Ordinal) ? Quota : Returned;
-    }
+        StatusCause.SiteUnreachable => Unreachable,
+        StatusCause.SiteUnlinked => Unlinked,
+        StatusCause.SiteQuota => Quota,
+        _ => Returned,
+    };
 
     private static Finding Describe(AnalysisScope scope, string rule, Loss[] losses)
     {
@@ -68,7 +60,7 @@ internal static class SiteRule
         int[] affected = [.. losses.Select(loss => loss.Activity.Index).Distinct()];
         Loss first = losses[0];
         string site = AnalysisScope.Quoted(first.Attempt.Site!);
-        string when = scope.When(first.Micros);
+        string when = scope.When(first.Why.Micros);
         string title = rule switch
         {
             Unreachable => $"Site {site} was unreachable, and its work was taken back {when}",
@@ -80,11 +72,11 @@ internal static class SiteRule
         {
             Origin = FaultOrigin.Swarm,
             Agent = first.Attempt.Agent,
-            Evidence = first.Setback?.EvidenceOf(first.Setback.Diagnosis) ?? AnalysisScope.Line(first.Message),
+            Evidence = first.Setback?.EvidenceOf(first.Setback.Diagnosis) ?? AnalysisScope.Line(first.Why.Message),
             Details = [scope.Recovery(affected), .. scope.Trace.HasMessages ? [] : new[] { AnalysisScope.NoMessage }],
             Activities = affected,
             Attempt = first.Attempt.Number,
-            Micros = first.Micros,
+            Micros = first.Why.Micros,
             WastedAttempts = losses.Length,
             BadputMicros = losses.Sum(loss => loss.Attempt.BusyMicros(0)),
             Consequences =
@@ -104,6 +96,5 @@ internal static class SiteRule
     }
 
     /// <summary>An attempt that ended without a result or, if it is no setback, whose result was withdrawn.</summary>
-    private sealed record Loss(
-        TracedActivity Activity, TracedAttempt Attempt, string Message, long Micros, Setback? Setback);
+    private sealed record Loss(TracedActivity Activity, TracedAttempt Attempt, Withdrawal Why, Setback? Setback);
 }

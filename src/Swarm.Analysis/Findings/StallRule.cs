@@ -60,9 +60,13 @@ internal static class StallRule
         List<(TracedActivity Activity, WaitRule Rule, string Evidence, bool IsStalled)> waits = [];
 
         // OutageRule reports the readers of an absent agent's outputs.
-        HashSet<string?> awaited = [.. scope.Context.Waits.Select(wait => Outage.SubjectIn(wait.Reason))];
+        HashSet<string> awaited =
+        [
+            .. scope.Context.Waits.Select(one => one.Facts.Wait).OfType<Wait>().Where(wait => wait.IsOutage)
+                .Select(wait => wait.Subject),
+        ];
         IEnumerable<TracedActivity> queued = scope.Trace.Activities.Where(one => one.State == ActivityState.Queued
-            && !(one.AwaitsOutage && awaited.Contains(WaitText.SubjectIn(one.Latest!.Message))));
+            && !(one.AwaitsOutage && awaited.Contains(one.Latest!.Facts.Wait!.Subject)));
         foreach (var group in queued.GroupBy(KeyOf))
         {
             Dictionary<int, (WaitRule Rule, string Evidence)> explained = group
@@ -115,8 +119,8 @@ internal static class StallRule
                 NextSteps =
                 [
                     scope.ActivityStep("See what each agent lacks or is doing", "explain", first),
-                    rule == WaitRule.Draining
-                        ? scope.HostStep("Resume the agent", "drain", evidence.Split(' ')[0], " --resume")
+                    rule.Kind == WaitKind.DrainingAgent
+                        ? scope.HostStep("Resume the agent", "drain", rule.Agent!, " --resume")
                         : new NextStep(rule.Advice),
                     rule.Site is null ? scope.Step("See the agents", "agent list --all") : scope.SitesStep(),
                 ],
@@ -169,7 +173,7 @@ internal static class StallRule
                 $"{scope.Subject(activities)} {(slow.Length == 1 ? "has" : "have")} been fetching inputs{queue}{site} "
                 + $"for up to {Quantities.Duration(scope.Now - first.SinceMicros)}")
             {
-                Evidence = scope.Context.Explanations.GetValueOrDefault(first.Index) is [var reason, ..]
+                Evidence = scope.Context.Explanations.GetValueOrDefault(first.Index)?.Reasons is [var reason, ..]
                     ? AnalysisScope.Line(reason) : $"state {first.State}",
                 Activities = activities,
                 Agent = first.Latest?.Agent ?? "",

@@ -8,6 +8,9 @@ public readonly record struct TraceChange(
 
     public string? Message { get; init; }
 
+    /// <summary>What the message says, as data; null if an agent before 0.5.0 has sent only the message.</summary>
+    public StatusFacts? Facts { get; init; }
+
     public RunFigures? Figures { get; init; }
 
     public long OutputBytes { get; init; }

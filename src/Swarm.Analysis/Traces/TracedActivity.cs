@@ -26,6 +26,9 @@ public sealed class TracedActivity
     /// <summary>The message of its latest change.</summary>
     public string Message { get; private set; } = "";
 
+    /// <summary>What that message says, as data.</summary>
+    public StatusFacts Facts { get; private set; } = StatusFacts.None;
+
     /// <summary>Its attempts, oldest first.</summary>
     public IReadOnlyList<TracedAttempt> Attempts => _attempts;
 
@@ -39,12 +42,13 @@ public sealed class TracedActivity
 
     /// <summary>Whether it waits between two attempts for an agent, a server or disk space.</summary>
     public bool AwaitsOutage =>
-        Latest is { State: ActivityState.Created } last && WaitText.IsWaiting(State, last.Message);
+        Latest is { State: ActivityState.Created } last && Wait.Holds(State, last.Facts.Wait);
 
     internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
 
     internal void Apply(in TraceChange change)
     {
+        Facts = change.Facts ?? OlderTexts.OfMessage(change.Code, change.Message ?? "");
         if (change.State == ActivityState.Assigned)
         {
             long ready = State == ActivityState.Queued ? SinceMicros : change.Micros;
@@ -52,7 +56,7 @@ public sealed class TracedActivity
         }
         else if (Latest is { IsOpen: true } open)
         {
-            _attempts = [.. _attempts.AsSpan(..^1), Advance(open, change)];
+            _attempts = [.. _attempts.AsSpan(..^1), Advance(open, change, Facts)];
         }
         else if (State == ActivityState.Completed && Latest is { } done && Outdates(change, done))
         {
@@ -60,7 +64,7 @@ public sealed class TracedActivity
         }
         else if (State == ActivityState.Completed && Latest is { } lost && change.Code == ErrorCode.InputMissing)
         {
-            Withdrawal withdrawal = new(change.Micros, change.Message ?? "");
+            Withdrawal withdrawal = new(change.Micros, change.Message ?? "", Facts.Cause);
             _attempts = [.. _attempts.AsSpan(..^1), lost with { Withdrawal = withdrawal }];
         }
 
@@ -71,7 +75,7 @@ public sealed class TracedActivity
     private bool Outdates(in TraceChange change, TracedAttempt done) => Definition.IsHook
         || (change is { State: ActivityState.Created, Code: ErrorCode.None } && change.Attempt == done.Number);
 
-    private static TracedAttempt Advance(TracedAttempt open, in TraceChange change)
+    private static TracedAttempt Advance(TracedAttempt open, in TraceChange change, StatusFacts facts)
     {
         if (change.State is ActivityState.StagingIn or ActivityState.Running)
         {
@@ -105,6 +109,7 @@ public sealed class TracedActivity
             ReportDelayMicros = delay,
             Code = change.Code,
             Message = change.Message ?? "",
+            Facts = facts,
             Figures = change.Figures,
             OutputBytes = change.OutputBytes,
         };

@@ -23,6 +23,12 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     /// <summary>Why it did not succeed. Empty unless the reader is the campaign's owner or an operator.</summary>
     public string Message { get; init; } = "";
 
+    /// <summary>What the message says, as data.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
+
+    /// <summary>Whether it was released to wait for an outage to end, or for the holder of an input.</summary>
+    public bool MetOutage => State == ActivityState.Created && Facts.Wait is not null;
+
     /// <summary>What its agent measured; null while it is open, and if its agent reported nothing.</summary>
     public RunFigures? Figures { get; init; }
 
@@ -40,8 +46,8 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     /// <summary>The linked site to which it was delegated; null if it was assigned to an agent.</summary>
     internal string? Site => SiteOf(Agent);
 
-    /// <summary>The worker that ran it, once it has ended; null if none. A loss names it only in its message.</summary>
-    internal string? Worker => Figures?.Worker ?? WorkerNames.In(Message);
+    /// <summary>The worker that ran it, once it has ended; null if none. A loss has no figures.</summary>
+    internal string? Worker => Figures?.Worker ?? Facts.Worker;
 
     public bool IsOpen => EndedMicros == 0;
 

@@ -59,6 +59,7 @@ internal static class ShowCommand
             .Field("readBytes", "read", Cell.Bytes(summary.Usage.ReadBytes))
             .Field("writtenBytes", "written", Cell.Bytes(summary.Usage.WrittenBytes))
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
+            .Fields(summary.Facts, FactColumns.Of<StatusFacts>(facts => facts))
             .Table("variables", "variables", Grid.Of(
                 report.Variables.OrderBy(variable => variable.Key, StringComparer.Ordinal),
                 new Column<KeyValuePair<string, string>>("name", "name", variable => Cell.Of(variable.Key)),
@@ -67,7 +68,7 @@ internal static class ShowCommand
             .Lines(
                 "message", summary.State == ActivityState.Completed ? "warning" : "message",
                 CampaignReports.LinesOf(summary.Message), Tone.Bad)
-            .Lines("", "", Leftovers.AreKept(summary.Message) ? [fetchLine] : [])
+            .Lines("", "", summary.Facts.AreLeftoversKept ? [fetchLine] : [])
             .Table("history", "history", History(report.History))
             .WithQuiet(summary.State.ToString());
     }
@@ -87,6 +88,6 @@ internal static class ShowCommand
         new("peakMemoryBytes", "memory", e => Cell.Bytes(e.Cost.Usage.PeakMemoryBytes), IsNumber: true, Rank: Rank.Low),
         new("message", "message", e => Cell.Of(Printable.Of(e.Message, 100)) with
         {
-            Text = Printable.Of(CampaignEvent.Headline(e.Message), 100),
+            Text = Printable.Of(MessageLayout.Headline(e.Message), 100),
         }, Rank: Rank.High));
 }

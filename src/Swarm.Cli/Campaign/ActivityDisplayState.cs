@@ -1,4 +1,3 @@
-using Swarm.Analysis.Traces;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -10,7 +9,7 @@ internal sealed class ActivityDisplayState(string name)
     private DateTimeOffset? _ready;
     private DateTimeOffset? _begun;
     private DateTimeOffset? _running;
-    private string _released = "";
+    private Wait? _released;
 
     internal string Name { get; } = name;
 
@@ -33,7 +32,7 @@ internal sealed class ActivityDisplayState(string name)
 
     internal bool IsReused => State == ActivityState.Completed && Cost.IsReused;
 
-    internal bool AwaitsOutage => WaitText.IsWaiting(State, _released);
+    internal bool AwaitsOutage => Wait.Holds(State, _released);
 
     /// <summary>The time from ready to started, excluding staging once that is known.</summary>
     internal TimeSpan Waited
@@ -60,7 +59,7 @@ internal sealed class ActivityDisplayState(string name)
         Node = change.Node;
         Message = change.Message;
         Code = change.Code;
-        _released = change.State == ActivityState.Queued ? _released : change.Message;
+        _released = change.State == ActivityState.Queued ? _released : change.Facts.Wait;
         switch (change.State)
         {
             case ActivityState.Queued:

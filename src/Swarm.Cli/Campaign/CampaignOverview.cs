@@ -69,7 +69,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             failed = more;
         }
 
-        new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
+        new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report);
         overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
         IEnumerable<string> warnings =
             report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);

@@ -61,10 +61,13 @@ internal static class CampaignReports
             .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad)
             .Table("waits", "", Grid.Of(
                 report.Waits,
-                new Column<CampaignWait>("activity", "", wait => Cell.Of(wait.Activity)),
-                new("count", "", wait => Cell.Of(wait.Count)),
-                new("reason", "", wait => Cell.Of(wait.Reason)),
-                new("remedy", "", wait => Cell.Of(wait.Remedy))))
+                [
+                    new("activity", "", wait => Cell.Of(wait.Activity)),
+                    new("count", "", wait => Cell.Of(wait.Count)),
+                    new("reason", "", wait => Cell.Of(wait.Reason)),
+                    new("remedy", "", wait => Cell.Of(wait.Remedy)),
+                    .. FactColumns.OfWait<CampaignWait>(wait => wait.Facts.Wait),
+                ]))
             .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)])
             .Field("unlistedWarnings", "more warnings", Cell.Of(report.UnlistedWarnings));
 
@@ -81,11 +84,10 @@ internal static class CampaignReports
     /// <summary>Whether an activity waits between two attempts. Only its owner sees its note.</summary>
     internal static bool AwaitsOutage(ActivitySummary activity) =>
         activity is { State: ActivityState.Created, Code: not (ErrorCode.None or ErrorCode.AwaitsApproval) }
-        || (activity.State is ActivityState.Created or ActivityState.Queued
-            && Outage.SubjectIn(activity.Note) is not null);
+        || (activity.State is ActivityState.Created or ActivityState.Queued && activity.Facts.Wait is { IsOutage: true });
 
     internal static Cell StateOf(ActivitySummary activity) =>
-        activity.State == ActivityState.Running && Outage.SubjectIn(activity.Note) is not null
+        activity.State == ActivityState.Running && activity.Facts.Wait is { IsOutage: true }
             ? Cell.Of(activity.State) with { Text = "Result waits" }
             : StateOf(activity.State, activity.IsReused, activity.Code, AwaitsOutage(activity));
 
@@ -100,9 +102,11 @@ internal static class CampaignReports
     internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Rows(Waves.InOrder(activities));
 
     /// <summary>Activities in the order given.</summary>
-    internal static Grid Rows(IEnumerable<ActivitySummary> activities) => Grid.Of(
-        activities,
-        new Column<ActivitySummary>("activity", "activity", a => Cell.Of(a.Name)),
+    internal static Grid Rows(IEnumerable<ActivitySummary> activities) => Grid.Of(activities, ActivityColumns());
+
+    private static Column<ActivitySummary>[] ActivityColumns() =>
+    [
+        new("activity", "activity", a => Cell.Of(a.Name)),
         new("index", "#", a => Cell.Of(a.Index), IsNumber: true, Rank: Rank.Low),
         new("state", "state", a => StateOf(a), Rank: Rank.High),
         new("reused", "", a => Cell.Of(a.IsReused)),
@@ -116,7 +120,9 @@ internal static class CampaignReports
             : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)),
         new("note", "", a => Cell.Of(a.Note)),
-        new("step", "", a => Cell.Of(a.Step)));
+        new("step", "", a => Cell.Of(a.Step)),
+        .. FactColumns.Of<ActivitySummary>(a => a.Facts),
+    ];
 
     /// <summary>Files that were published.</summary>
     internal static Grid Published(IReadOnlyList<PublishedFile> files) => Grid.Of(
@@ -149,6 +155,7 @@ internal static class CampaignReports
         .Field("agent", "", change.Agent)
         .Field("code", "", Cell.Of((int)change.Code))
         .Field("message", "", change.Message)
+        .Fields(change, FactColumns.Of<CampaignEvent>(FactColumns.FactsOf))
         .WithQuiet(change.Number.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
     /// <summary>Splits untrusted text into printable lines.</summary>
@@ -177,9 +184,8 @@ internal static class CampaignReports
     [
         .. report.Activities.Where(activity => activity.State == ActivityState.Failed && activity.Message.Length > 0)
             .Take(MaxFailures)
-            .Select(activity => (Start: $"'{Printable.Of(activity.Name, 60)}' failed: ", activity.Message))
-            .Where(failure => !report.RootCause.StartsWith(failure.Start, StringComparison.Ordinal))
-            .SelectMany(failure => LinesOf(failure.Start + failure.Message)),
+            .Where(activity => activity.Name != report.RootCauseActivity)
+            .SelectMany(activity => LinesOf($"'{Printable.Of(activity.Name, 60)}' failed: {activity.Message}")),
     ];
 
     private static TimeSpan Took(CampaignSummary summary, TimeProvider time)

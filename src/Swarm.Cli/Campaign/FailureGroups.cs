@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Swarm.Analysis.Findings;
 using Swarm.Cli.Debugging;
 using Swarm.Cli.Output;
@@ -11,20 +10,19 @@ namespace Swarm.Cli.Campaign;
 /// <summary>Prints each kind of failure once, with the activities that failed in that way.</summary>
 /// <param name="campaign">The campaign's id.</param>
 /// <param name="agentFlag">What a suggested command needs to reach the same agent.</param>
-internal sealed partial class FailureGroups(string campaign, string agentFlag)
+internal sealed class FailureGroups(string campaign, string agentFlag)
 {
     private const int MaxGroups = 10;
     private const int MaxNamed = 5;
 
     /// <summary>Adds a section for each group; the group of the first failure comes first.</summary>
-    internal void AddTo(Report report, IReadOnlyList<ActivitySummary> failed, string rootCause)
+    internal void AddTo(Report report, IReadOnlyList<ActivitySummary> failed, CampaignReport whole)
     {
-        bool IsFirst(ActivitySummary one) =>
-            rootCause.StartsWith($"'{Printable.Of(one.Name, 60)}' failed: ", StringComparison.Ordinal);
+        bool IsFirst(ActivitySummary one) => one.Name == whole.RootCauseActivity;
 
         if (!failed.Any(one => IsFirst(one) && one.Message.Length > 0))
         {
-            report.Lines("", "root cause", CampaignReports.LinesOf(rootCause), Tone.Bad);
+            report.Lines("", "root cause", CampaignReports.LinesOf(whole.RootCause), Tone.Bad);
         }
 
         ActivitySummary[][] groups =
@@ -54,17 +52,14 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
     {
         // A node is suspected only after its first few failures.
         ActivitySummary activity = group[0];
-        string hint = NodeHint.In(activity.Message).Length > 0 ? ""
-            : group.Select(one => NodeHint.In(one.Message)).FirstOrDefault(text => text.Length > 0, "");
-        IEnumerable<string> message = CampaignReports.LinesOf(activity.Message + hint)
-            .Select((line, index) => index == 0 || Workspace().IsMatch("\n" + line) ? line : "  " + line);
+        string hint = activity.Facts.SuspectGroup is null
+            && Array.Find(group, one => one.Facts.SuspectGroup is not null)?.Facts is { Node: { } node } later
+                ? $"\n{MessageLayout.NodeHint(later.SuspectGroup!, node)}" : "";
+        IEnumerable<string> message = MessageLayout.Indent(CampaignReports.LinesOf(activity.Message + hint));
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
         string[] debug =
             DebugProgram.Supports(activity.Plugin) ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];
     }
-
-    [GeneratedRegex(@"\nworkspace kept on .*")]
-    private static partial Regex Workspace();
 }

@@ -117,7 +117,7 @@ internal sealed class ProgressBoard : Renderable
         new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf, Rank: Rank.High));
 
     private static Cell ReasonOf(ActivityDisplayState activity) =>
-        Cell.Of(activity.State == ActivityState.Failed ? Sdk.CampaignEvent.Headline(activity.Message) : "", Tone.Bad);
+        Cell.Of(activity.State == ActivityState.Failed ? MessageLayout.Headline(activity.Message) : "", Tone.Bad);
 
     private static IEnumerable<Segment> Crop(IEnumerable<Segment> line, int room)
     {

@@ -1,4 +1,3 @@
-using Swarm.Analysis.Traces;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -23,7 +22,7 @@ internal sealed class RepeatedTries
         }
 
         _awaited.Remove(activity, out string? before);
-        if (change.State != ActivityState.Created || WaitText.SubjectIn(change.Message) is not { } subject)
+        if (change.State != ActivityState.Created || change.Facts.Wait?.Awaited is not { } subject)
         {
             return true;
         }

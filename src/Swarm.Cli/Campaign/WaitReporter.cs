@@ -37,6 +37,6 @@ internal sealed class WaitReporter(SwarmClient client, CommandContext context, s
     private static bool IsStall(CampaignWait wait) => wait.Remedy.Length > 0;
 
     // The explanation of a queue has counts and times that keep changing.
-    private static string KeyOf(CampaignWait wait) =>
-        IsStall(wait) ? wait.Remedy : string.Concat(wait.Reason.Where(char.IsLetter));
+    private static (string, WaitKind?, string?) KeyOf(CampaignWait wait) =>
+        IsStall(wait) ? (wait.Remedy, null, null) : ("", wait.Facts.Wait?.Kind, wait.Facts.Wait?.Subject);
 }

@@ -22,6 +22,19 @@ public abstract record AgentEvent
     /// <summary>A campaign or one of its activities changed.</summary>
     public sealed record CampaignChanged(CampaignChange Change) : AgentEvent;
 
+    /// <summary>
+    /// An agent has reported what an attempt used before it stopped. The campaign may have ended with the
+    /// cancellation, so this is no new change: the figures go into the change that canceled the attempt.
+    /// </summary>
+    public sealed record UsageReported(ActivityId Activity, Attempt Attempt, AgentId Agent, RunFigures Used)
+        : AgentEvent
+    {
+        /// <summary>Whether a change is the one that gets the figures. Only the first report finds one.</summary>
+        public bool BelongsTo(CampaignChange change) => change is { State: ActivityState.Canceled, Figures: null }
+            && (change.Campaign, change.Activity, change.Attempt, change.Agent)
+                == (Activity.Campaign, Activity.Index, Attempt, Agent);
+    }
+
     /// <summary>An archived campaign is back in memory, for a retry or a resume.</summary>
     public sealed record CampaignRestored(CampaignId Campaign) : AgentEvent;
 

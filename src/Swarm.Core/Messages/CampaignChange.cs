@@ -24,4 +24,8 @@ public sealed record CampaignChange(
     AgentId? Agent,
     ErrorCode Code,
     string Message,
-    RunFigures? Figures);
+    RunFigures? Figures)
+{
+    /// <summary>What the message says, as data.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
+}

@@ -15,7 +15,7 @@ public static class ChangeSnapshot
     {
         SnapshotWriter to = new();
         (long micros, int activity) = (0, 0);
-        return to.AddEach(changes, change =>
+        to.AddEach(changes, change =>
         {
             to.Add(change.BrokerMicros - micros).Add(change.Activity - activity).Add((int)change.State)
                 .Add(change.Attempt.Number).Add(change.Agent ?? default).Add((int)change.Code).Add(change.Message)
@@ -32,7 +32,12 @@ public static class ChangeSnapshot
             }
 
             (micros, activity) = (change.BrokerMicros, change.Activity);
-        }).Written;
+        });
+
+        // Before protocol 24 the list is empty, and the form ends without it.
+        int[] typed =
+            [.. Enumerable.Range(0, changes.Count).Where(i => changes[i].Facts.AreStoredWith(changes[i].Message))];
+        return (typed.Length == 0 ? to : to.AddEach(typed, i => to.Add(i).AddFacts(changes[i].Facts))).Written;
     }
 
     /// <summary>Decodes the changes of a campaign.</summary>
@@ -41,7 +46,7 @@ public static class ChangeSnapshot
     {
         SnapshotReader from = new(bytes);
         (long number, long micros, int activity) = (0, 0, 0);
-        return from.List(() => new CampaignChange(
+        CampaignChange[] changes = from.List(() => new CampaignChange(
             campaign,
             ++number,
             micros += from.Int64(),
@@ -52,6 +57,19 @@ public static class ChangeSnapshot
             (ErrorCode)from.Int32(),
             from.Text(),
             from.UpTo(WithEnvironment) is > 0 and var form ? FiguresFrom(from, form) : null));
+        Dictionary<int, StatusFacts> typed = [];
+        if (!from.IsAtEnd)
+        {
+            from.Each(() => typed[from.UpTo(changes.Length - 1)] = from.Facts());
+        }
+
+        for (int i = 0; i < changes.Length; i++)
+        {
+            StatusFacts facts = typed.GetValueOrDefault(i) ?? OlderTexts.OfMessage(changes[i].Code, changes[i].Message);
+            changes[i] = facts == StatusFacts.None ? changes[i] : changes[i] with { Facts = facts };
+        }
+
+        return changes;
     }
 
     private static RunFigures FiguresFrom(SnapshotReader from, int form) =>

@@ -16,13 +16,14 @@ public sealed class RunBatcher
     private const int ResultBytes = 768;
     private const int FileBytes = 80;
     private const int LostOutputBytes = 16;
+    private const int FactsBytes = 192;
 
     private long _limitBytes = MaxBytes;
 
     /// <summary>An upper bound of a result's encoded size. That of a generator counts as a full entry.</summary>
     public static long SizeOf(RunResult result) => result.Expansion is not null ? MaxBytes
         : ResultBytes + SizeOf(result.Checkpoint?.Files) + SizeOf(result.Outcome.Outage?.Name ?? "")
-        + result.Outcome switch
+        + SizeOf(result.Outcome.Facts) + result.Outcome switch
         {
             ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason)
                 + SizeOf(succeeded.Warning) + SizeOf(succeeded.Figures.Environment),
@@ -34,7 +35,8 @@ public sealed class RunBatcher
         };
 
     /// <summary>An upper bound of a report's encoded size.</summary>
-    public static long SizeOf(RunReport report) => ReportBytes + SizeOf(report.Note) + SizeOf(report.Checkpoint?.Files);
+    public static long SizeOf(RunReport report) => ReportBytes + SizeOf(report.Note) + SizeOf(report.Facts)
+        + SizeOf(report.Checkpoint?.Files) + (report.Used is { } used ? FactsBytes + SizeOf(used.Environment) : 0);
 
     /// <summary>The first results that fit into an entry; at least one, if there is any.</summary>
     public List<RunResult> Take(IEnumerable<RunResult> results) => Take(results, SizeOf, usedBytes: 0);
@@ -61,6 +63,10 @@ public sealed class RunBatcher
     }
 
     private static long SizeOf(string text) => Encoding.UTF8.GetByteCount(text);
+
+    private static long SizeOf(StatusFacts facts) => facts == StatusFacts.None ? 0 : FactsBytes + SizeOf(string.Concat(
+        facts.Worker, facts.Wait?.Subject, facts.Output, facts.Location, facts.Exception, facts.SuspectGroup,
+        facts.Covered?.Text, facts.Covered?.Wait?.Subject));
 
     private static long SizeOf(OutputManifest? manifest) =>
         manifest?.Files?.Sum(file => FileBytes + SizeOf(file.Path)) ?? 0;

@@ -1,3 +1,5 @@
+using Swarm.Core.Primitives;
+
 namespace Swarm.Core.Messages;
 
 /// <summary>A progress report for a run.</summary>
@@ -10,6 +12,20 @@ namespace Swarm.Core.Messages;
 /// <param name="Note">A one-line progress note; may be empty.</param>
 public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, ActivityState State, string Note = "")
 {
+    public RunReport(ActivityId activity, Attempt attempt, ActivityState state, StatusNote note)
+        : this(activity, attempt, state, note.Text) => Facts = note.Facts;
+
+    /// <summary>What the note says, as data.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
+
     /// <summary>The checkpoint that the run saved last, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>What the attempt had used when it stopped, if it was canceled; otherwise null.</summary>
+    public RunFigures? Used { get; init; }
+
+    /// <summary>The report to append. Before protocol 24 the log takes a claim only from the text.</summary>
+    public RunReport For(int protocol) =>
+        protocol < ProtocolVersion.TypedStatus && Facts is { Claim: { } claim, IsRead: false }
+            ? this with { Note = OlderTexts.WithClaim(Note, claim) } : this;
 }

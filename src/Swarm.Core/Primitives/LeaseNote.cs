@@ -2,24 +2,30 @@ using System.Globalization;
 
 namespace Swarm.Core.Primitives;
 
-/// <summary>The progress note of an attempt that is awaited. It keeps the last note that was reported.</summary>
+/// <summary>The progress note of an attempt that is awaited. It covers the last note that was reported.</summary>
 public static class LeaseNote
 {
-    /// <summary>How it begins.</summary>
-    public const string Prefix = "unreachable, waiting until ";
-
-    private const string Separator = "; last: ";
-
-    /// <summary>The note for a lease that ends at a time, in microseconds since 1970.</summary>
-    public static string Of(long untilMicros, string earlier = "")
+    /// <summary>The words for a lease that ends at a time, in microseconds since 1970.</summary>
+    public static string Of(long untilMicros)
     {
         TimeSpan time = TimeSpan.FromMicroseconds(untilMicros);
         DateOnly day = new DateOnly(1970, 1, 1).AddDays(time.Days);
-        return string.Create(CultureInfo.InvariantCulture, $@"{Prefix}{day:yyyy-MM-dd} {time:hh\:mm\:ss} UTC")
-            + (Reported(earlier) is { Length: > 0 } last ? Separator + last : "");
+        return string.Create(
+            CultureInfo.InvariantCulture, $@"unreachable, waiting until {day:yyyy-MM-dd} {time:hh\:mm\:ss} UTC");
+    }
+
+    /// <summary>The note for the lease of an unreachable agent, site or worker.</summary>
+    public static StatusNote Of(string holder, long untilMicros, StatusNote earlier)
+    {
+        (string text, StatusFacts facts) = Reported(earlier);
+        return new StatusNote(Of(untilMicros) + (text.Length > 0 ? $"; last: {text}" : ""), facts with
+        {
+            Wait = new Wait(WaitKind.Lease, holder) { UntilMicros = untilMicros },
+            Covered = (text, facts.Wait),
+        });
     }
 
     /// <summary>The part of any note that its run reported.</summary>
-    public static string Reported(string note) => !note.StartsWith(Prefix, StringComparison.Ordinal) ? note
-        : note.Split(Separator, 2) is [_, var last] ? last : "";
+    public static StatusNote Reported(StatusNote note) => note.Facts.Covered is var (text, wait)
+        ? new StatusNote(text, note.Facts with { Wait = wait, Covered = null }) : note;
 }

@@ -143,6 +143,12 @@ public static class ProtocolVersion
     /// <summary>The owner of a campaign that another site delegates can be sandboxed.</summary>
     public const int SandboxedGuests = 24;
 
+    /// <summary>The ledger decides by the facts of an outcome or a note, and no longer reads its text.</summary>
+    public const int TypedStatus = 24;
+
+    /// <summary>The holder of a canceled attempt reports what it used.</summary>
+    public const int CanceledUsage = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

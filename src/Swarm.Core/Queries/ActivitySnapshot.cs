@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Core.Queries;
 
@@ -19,8 +18,8 @@ public sealed record ActivitySnapshot(
     /// <summary>A one-line progress note for the open attempt; may be empty.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>The last note of the run itself, also while its agent is unreachable.</summary>
-    public string ReportedNote => LeaseNote.Reported(Note);
+    /// <summary>What that note says, as data.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
 
     /// <summary>Whether its result was taken from the campaign that this one resumes.</summary>
     public bool IsReused { get; init; }

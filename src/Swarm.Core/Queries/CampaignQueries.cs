@@ -105,7 +105,8 @@ public sealed class CampaignQueries
             record.BeganMicros)
         {
             Id = new ActivityId(Graph.Id, index),
-            Note = _campaign.NoteOf(index),
+            Note = _campaign.NoteOf(index).Text,
+            Facts = _campaign.NoteOf(index).Facts,
             IsReused = _campaign.IsReused(index),
             RerunReason = _campaign.RerunReason(index),
             Checkpoint = _campaign.Checkpoints.Of(index),

@@ -47,7 +47,7 @@ public sealed class InboundDecisions
         RequireHost(submitted, activity);
         return activity.Delegated is { CanRunAtHome: true }
             && HostingRules.GetHourlyDelay(link, brokerMicros) is { } hour
-            ? throw Returned(hour)
+            ? throw new SwarmException(ErrorCode.JobLost, hour) { Facts = StatusFacts.Of(StatusCause.SiteQuota) }
             : (false, HostingRules.GetDelay(_state.Sites, _state.Ledger, link, submitted.Graph, brokerMicros));
     }
 

@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.State.Sites;
 
 namespace Swarm.Core.Queries;
@@ -10,6 +11,7 @@ public static class RemoteOutcomes
 {
     private const int MaxLines = 30;
     private const int MaxLineLength = 400;
+    private const int MaxNoteLength = 200;
 
     // A year, which keeps sums of times far from overflowing.
     private const long MaxMicros = 365 * 86_400_000_000;
@@ -18,7 +20,7 @@ public static class RemoteOutcomes
     public static ActivityOutcome? OfHosted(HostedStatus status, CampaignChange? last)
     {
         RunFigures figures = last?.Figures ?? RunFigures.None;
-        return status.Snapshot.State switch
+        ActivityOutcome? outcome = status.Snapshot.State switch
         {
             ActivityState.Completed =>
                 new ActivityOutcome.Succeeded(status.Snapshot.Outputs!, figures) { Warning = last?.Message ?? "" },
@@ -29,11 +31,17 @@ public static class RemoteOutcomes
             _ when status.IsStranded => new ActivityOutcome.Released(ErrorCode.JobLost, "no agent can run it any more"),
             _ => null,
         };
+        return outcome is ActivityOutcome.Succeeded or ActivityOutcome.Failed && last is not null
+            ? outcome with { Facts = last.Facts with { IsRead = false } } : outcome;
     }
 
     /// <summary>The outcome of a delegation that failed before it ran.</summary>
     public static ActivityOutcome Of(SwarmException failure) =>
-        new ActivityOutcome.Failed(failure.Code, failure.Message, RunFigures.None);
+        new ActivityOutcome.Failed(failure.Code, failure.Message, RunFigures.None) { Facts = failure.Facts };
+
+    /// <summary>What this site makes of the note of a delegation. Only its wait counts.</summary>
+    public static StatusNote NoteOf(string note, StatusFacts facts) =>
+        new(Printable.Of(note, MaxNoteLength), StatusFacts.Of(Bounded(facts.Wait)));
 
     /// <summary>The result of a delegation, from what its site reports.</summary>
     /// <param name="delegation">The delegation.</param>
@@ -49,7 +57,7 @@ public static class RemoteOutcomes
         SavedCheckpoint? checkpoint)
     {
         RunOrder order = delegation.Order;
-        outcome = Accept(delegation.Site, outcome);
+        outcome = Accept(delegation.Site, outcome) with { Facts = Accept(outcome) };
         return outcome is ActivityOutcome.Succeeded done
             ? new(order.Activity, order.Attempt, done with { Outputs = order.Reuse?.Outputs ?? done.Outputs })
             {
@@ -77,12 +85,33 @@ public static class RemoteOutcomes
         _ => throw Invariant.Unreachable(outcome),
     };
 
+    // The site speaks for the program and for its own quota, but not for this site's agents, workers and links.
+    private static StatusFacts Accept(ActivityOutcome outcome) => new StatusFacts
+    {
+        Cause = outcome.Facts.Cause is <= StatusCause.UntrustedCertificate or StatusCause.SiteQuota
+            ? outcome.Facts.Cause : StatusCause.None,
+        ExitCode = outcome.Facts.ExitCode,
+        Signal = outcome.Facts.Signal,
+        IsOfPart = outcome.Facts.IsOfPart,
+        Output = outcome.Facts.Output,
+        Location = outcome.Facts.Location,
+        Exception = outcome.Facts.Exception,
+        HasSavedCheckpoint = outcome.Facts.HasSavedCheckpoint,
+        LeftoverLine = outcome.Facts.LeftoverLine,
+        Wait = outcome.Status.Code == ErrorCode.WaitExpired ? Bounded(outcome.Facts.Wait) : null,
+    }.WithTexts(Bounded);
+
     private static bool IsOfActivity(ErrorCode code) =>
         code is ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.OutputRejected or ErrorCode.OutOfMemory
             or ErrorCode.WaitExpired or (>= ErrorCode.ExitCode and <= ErrorCode.PluginRefused);
 
-    private static string Quote(string site, string message) => $"at site {site}, "
-        + string.Join('\n', message.Split('\n').Take(MaxLines).Select(line => Printable.Of(line, MaxLineLength)));
+    private static string Quote(string site, string message) => $"at site {site}, {Bounded(message)}";
+
+    private static string Bounded(string text) =>
+        string.Join('\n', text.Split('\n').Take(MaxLines).Select(line => Printable.Of(line, MaxLineLength)));
+
+    private static Wait? Bounded(Wait? wait) =>
+        wait is null ? null : wait with { Subject = Printable.Of(wait.Subject, MaxNoteLength) };
 
     private static RunFigures Bounded(RunFigures figures) => new(
         Math.Max(0, figures.StagedBytes),

@@ -178,49 +178,76 @@ public sealed class SiteQueries
     }
 
     /// <summary>What linked sites have to do with an activity's state, and how old that knowledge is.</summary>
-    internal IEnumerable<string> Explain(CampaignRecord campaign, int index, long brokerMicros)
+    internal IEnumerable<StatusNote> Explain(CampaignRecord campaign, int index, long brokerMicros)
     {
         ActivityRecord record = campaign.Activities[index];
         ActivitySpec spec = campaign.Spec(index);
         if (record.State.IsOpen() && _state.Sites.Find(record.Holder) is { } holder)
         {
             CampaignId id = IdOf(holder, new ActivityId(campaign.Graph.Id, index), record.Attempt);
-            yield return $"it is campaign {id} there; {Describe(holder, brokerMicros)}";
+            yield return StatusNote.Of($"it is campaign {id} there; {Describe(holder, brokerMicros)}");
             if (holder.State != LinkState.Connected)
             {
-                yield return $"if that site is gone for good, 'swarm site unlink {holder.Site}' ends the wait";
+                yield return StatusNote.Of(
+                    $"if that site is gone for good, 'swarm site unlink {holder.Site}' ends the wait");
             }
         }
         else if (record.State == ActivityState.Queued && _costs.AwaitedBy(campaign, index) is { } awaited)
         {
-            yield return $"it waits for an input at another site; {Describe(awaited, brokerMicros)}";
+            string why = $"it waits for an input at another site; {Describe(awaited, brokerMicros)}";
+            yield return awaited.State == LinkState.Connected
+                ? StatusNote.Of(why) : StatusNote.Of(why, WaitKind.UnreachableSite, awaited.Site);
         }
         else if (record.State == ActivityState.Queued)
         {
             if (spec.Placement.Site is { } site && Find(site) is null)
             {
-                yield return $"no site '{site}' is linked; 'swarm site list' shows the links";
+                yield return StatusNote.Of(
+                    $"no site '{site}' is linked; 'swarm site list' shows the links", WaitKind.UnlinkedSite, site);
             }
 
             if (Links.Count > 0 && !Links.Any(link => link.Offer.ContinuesAttempts)
                 && SiteSupport.GetLoss(spec) is { } loss
                 && _core.View.Members.Any(member => _core.GetRefusalReason(member, campaign.Owner, spec) is null))
             {
-                yield return $"it stays at this site, because at another {loss}";
+                yield return StatusNote.Of($"it stays at this site, because at another {loss}");
                 yield break;
             }
 
             foreach (SiteLink link in Links.Where(link => (spec.Placement.Site ?? link.Site) == link.Site))
             {
-                yield return GetRefusalReason(link, campaign.Graph, campaign.Owner, spec) is { } refusal
-                    ? $"it cannot go to site {link.Site}: {refusal}"
-                    : link is { Offer.IsHourUsedUp: true, State: LinkState.Connected }
-                        ? $"it cannot go to site {link.Site} before the next full hour: its hourly quota is used up"
-                    : $"it could go to site {link.Site}, where "
-                        + $"{Math.Max(0, _costs.FreeMilliCores(link)) / 1000.0:0.###} cores were free; "
-                        + Describe(link, brokerMicros);
+                (WaitKind kind, string why) = ExplainAt(link, campaign, spec, brokerMicros);
+                yield return StatusNote.Of(why, kind, link.Site);
             }
         }
+    }
+
+    private (WaitKind Kind, string Why) ExplainAt(
+        SiteLink link, CampaignRecord campaign, ActivitySpec spec, long brokerMicros)
+    {
+        if (GetRefusalReason(link, campaign.Graph, campaign.Owner, spec) is { } refusal)
+        {
+            // The state of the link matters only for work that may leave this site.
+            WaitKind kind = link switch
+            {
+                _ when SiteCosts.GetStayReason(link, campaign.Graph, campaign.Owner, spec) is not null =>
+                    WaitKind.RefusingSite,
+                { State: LinkState.Unlinked } => WaitKind.UnlinkedSite,
+                { HeardMicros: 0 } => WaitKind.UnreachableSite,
+                _ => WaitKind.RefusingSite,
+            };
+            return (kind, $"it cannot go to site {link.Site}: {refusal}");
+        }
+
+        if (link is { Offer.IsHourUsedUp: true, State: LinkState.Connected })
+        {
+            return (WaitKind.SiteQuota,
+                $"it cannot go to site {link.Site} before the next full hour: its hourly quota is used up");
+        }
+
+        return (link.State == LinkState.Connected ? WaitKind.Site : WaitKind.UnreachableSite,
+            $"it could go to site {link.Site}, where {Math.Max(0, _costs.FreeMilliCores(link)) / 1000.0:0.###} cores "
+            + $"were free; {Describe(link, brokerMicros)}");
     }
 
     private static string Describe(SiteLink link, long brokerMicros) =>

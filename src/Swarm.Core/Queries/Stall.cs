@@ -6,34 +6,30 @@ namespace Swarm.Core.Queries;
 /// <param name="Name">That activity's name.</param>
 /// <param name="Why">Why it waits, and until when.</param>
 /// <param name="Remedy">What ends the wait; empty if it is only queueing.</param>
-public sealed record Stall(string Cause, ActivityId First, string Name, string Why, string Remedy)
+/// <param name="Facts">Its wait. A lease names the agent or site, and a worker if only that is unreachable.</param>
+public sealed record Stall(string Cause, ActivityId First, string Name, string Why, string Remedy, StatusFacts Facts)
 {
-    private const string UntilMark = "waiting until ";
-    private const string TimeShape = "yyyy-mm-dd hh:mm:ss UTC";
-
     /// <summary>The name of that activity's campaign.</summary>
     public string CampaignName { get; init; } = "";
 
     /// <summary>Why they wait, with the first and the last deadline.</summary>
     public string Reason =>
-        LastUntil == UntilIn(Why) ? Why : $"{Why} (the last of them waits until {LastUntil})";
+        EndOf(Last) == EndOf(Facts.Wait) ? Why : $"{Why} (the last of them waits until {Last!.Deadline})";
 
     /// <summary>How many they are.</summary>
     public int Count { get; init; } = 1;
 
-    internal string LastUntil { get; init; } = UntilIn(Why);
+    /// <summary>The wait that ends last.</summary>
+    internal Wait? Last { get; init; } = Facts.Wait;
 
     /// <summary>Joins two stalls of one cause.</summary>
     public static Stall Merge(Stall one, Stall other) =>
-        (string.CompareOrdinal(UntilIn(one.Why), UntilIn(other.Why)) <= 0 ? one : other) with
+        (EndOf(one.Facts.Wait) <= EndOf(other.Facts.Wait) ? one : other) with
         {
             Count = one.Count + other.Count,
-            LastUntil = string.CompareOrdinal(one.LastUntil, other.LastUntil) < 0 ? other.LastUntil : one.LastUntil,
+            Last = EndOf(one.Last) < EndOf(other.Last) ? other.Last : one.Last,
         };
 
-    /// <summary>The deadline in a note, which sorts as text; empty for none.</summary>
-    internal static string UntilIn(string note) =>
-        note.IndexOf(UntilMark, StringComparison.Ordinal) is >= 0 and int at
-        && at + UntilMark.Length + TimeShape.Length <= note.Length
-            ? note.Substring(at + UntilMark.Length, TimeShape.Length) : "";
+    /// <summary>The deadline of a wait; 0 for none.</summary>
+    internal static long EndOf(Wait? wait) => wait?.UntilMicros ?? 0;
 }

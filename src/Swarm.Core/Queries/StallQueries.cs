@@ -11,8 +11,6 @@ public sealed class StallQueries
 {
     private const int MaxPerCampaign = 10;
     private const int MaxNamed = 3;
-    private const string NoAgent = "no current member can run it";
-    private const string Suspension = "a suspended job";
 
     // A try that outlasts the timeouts of connections is making progress.
     private const long LongTryMicros = 180_000_000;
@@ -47,30 +45,46 @@ public sealed class StallQueries
             .. Enumerable.Range(0, campaign.Activities.Length)
                 .Where(i => campaign.Activities[i] is { State: ActivityState.Queued or ActivityState.StagingIn } one
                     && micros - one.ReadyMicros >= QueueingMicros && campaign.Count(ActivityState.Assigned) == 0)
-                .Take(1).Select(i => Create(campaign, i, "", string.Join("; ", _core.Explain(id, i, now)), "")),
+                .Take(1).Select(i => Create(campaign, i, "", Join(_core.Reasons(id, i, now)), "")),
         ];
+
+        static StatusNote Join(IReadOnlyList<StatusNote> reasons) => new(
+            string.Join("; ", reasons.Select(reason => reason.Text)),
+            StatusFacts.Of(reasons.Select(reason => reason.Facts.Wait).FirstOrDefault(wait => wait is not null)));
     }
 
     /// <summary>The note of an activity that waits for the absent holder of an earlier output; else null.</summary>
-    public string? HolderNoteOf(ActivityId activity, Instant now) =>
+    public StatusNote? HolderNoteOf(ActivityId activity, Instant now) =>
         _state.Ledger.Find(activity.Campaign) is { } campaign && _core.EstimateBrokerMicros(now) is var micros
         && AwaitedHolder(campaign, activity.Index, micros) is not null
             ? NoteOf(campaign, activity.Index, micros) : null;
 
-    /// <summary>A clause that names an absent agent which could run an activity; empty if there is none.</summary>
-    internal string WhileAway(CampaignOwner owner, ActivitySpec spec) =>
-        AbsentFor(owner, spec).FirstOrDefault() is { } agent ? $" while agent '{agent}' is away"
-        : AbsentFor(owner, spec, isEvicted: true).FirstOrDefault() is { } gone ? $" since agent '{gone}' was evicted"
-        : "";
+    /// <summary>Says that no member can run an activity, and names an absent agent that could.</summary>
+    internal StatusNote NoAgentFor(CampaignOwner owner, ActivitySpec spec)
+    {
+        const string Start = "no current member can run it";
+        if (AbsentFor(owner, spec).FirstOrDefault() is { } agent)
+        {
+            return StatusNote.Of($"{Start} while agent '{agent}' is away", WaitKind.AbsentAgent, agent);
+        }
 
-    private static Stall Create(CampaignRecord campaign, int index, string cause, string reason, string remedy) =>
-        new(cause, new ActivityId(campaign.Graph.Id, index), campaign.Graph.Activities[index].Name, reason, remedy)
+        return AbsentFor(owner, spec, isEvicted: true).FirstOrDefault() is { } gone
+            ? StatusNote.Of($"{Start} since agent '{gone}' was evicted", WaitKind.EvictedAgent, gone)
+            : StatusNote.Of(Start, WaitKind.CapableAgent);
+    }
+
+    private static Stall Create(CampaignRecord campaign, int index, string cause, StatusNote why, string remedy) =>
+        new(cause, new(campaign.Graph.Id, index), campaign.Graph.Activities[index].Name, why.Text, remedy, why.Facts)
         {
             CampaignName = campaign.Graph.Name,
         };
 
-    private static string RemedyFor(string subject) => subject == Outage.FullDisk.Subject
-        ? "free some space; the work then goes on by itself" : $"bring {subject} back; the work then goes on by itself";
+    private static string RemedyFor(Wait wait) => wait.Kind switch
+    {
+        WaitKind.Disk => "free some space; the work then goes on by itself",
+        WaitKind.Suspension => "wait until the batch system resumes it, or cancel the work",
+        _ => $"bring {wait.Awaited} back; the work then goes on by itself",
+    };
 
     private static string RemedyFor(AgentId absent) =>
         $"start {absent} or repair its network; if it is gone for good, run 'swarm agent evict {absent}'";
@@ -84,18 +98,17 @@ public sealed class StallQueries
     // In an open attempt, only a result or the submission of a batch job waits for an outage.
     private static bool HasResult(CampaignRecord campaign, int index) =>
         campaign.Activities[index] is var record && record.State.IsOpen() && !record.Holder.Agent.IsSite
-        && campaign.NoteOf(index) is var note && !note.Contains(LeaseNote.Prefix, StringComparison.Ordinal)
-        && Outage.SubjectIn(note) is { } subject && !note.Contains($"{subject}: it is not ", StringComparison.Ordinal);
+        && campaign.NoteOf(index).Facts.Wait is { IsOutage: true, Kind: not WaitKind.BatchSystem };
 
     private Stall[] Find(CampaignRecord campaign, long micros, IReadOnlyList<AgentId> draining)
     {
-        OrderedDictionary<(string Cause, bool HasResult), List<int>> found = [];
-        Dictionary<(string, Placement, Resources, long), string?> unplaced = [];
-        ((string, Placement, Resources, long) Needs, string? Cause) last = default;
+        OrderedDictionary<(Wait Cause, bool HasResult), List<int>> found = [];
+        Dictionary<(string, Placement, Resources, long), Wait?> unplaced = [];
+        ((string, Placement, Resources, long) Needs, Wait? Cause) last = default;
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
             ActivityState state = campaign.Activities[i].State;
-            string? cause = state.IsFinal() ? null : CauseOf(campaign, i, micros);
+            Wait? cause = state.IsFinal() ? null : CauseOf(campaign, i, micros);
             if (state == ActivityState.Queued)
             {
                 ActivitySpec spec = campaign.Spec(i);
@@ -103,8 +116,8 @@ public sealed class StallQueries
                     (spec.Plugin, spec.Placement, spec.Resources, WorkerShape.DeclaredMicros(spec));
                 if (needs != last.Needs)
                 {
-                    last = (needs, unplaced.TryGetValue(needs, out string? known) ? known
-                        : CanRun(campaign, spec, draining) ? null : NoAgent + WhileAway(campaign.Owner, spec));
+                    last = (needs, unplaced.TryGetValue(needs, out Wait? known) ? known
+                        : CanRun(campaign, spec, draining) ? null : NoAgentFor(campaign.Owner, spec).Facts.Wait);
                     unplaced[needs] = last.Cause;
                 }
 
@@ -113,7 +126,7 @@ public sealed class StallQueries
 
             if (cause is not null)
             {
-                (string, bool) key = (cause, HasResult(campaign, i));
+                (Wait, bool) key = (cause, HasResult(campaign, i));
                 (found.TryGetValue(key, out List<int>? same) ? same : found[key] = []).Add(i);
             }
         }
@@ -123,19 +136,18 @@ public sealed class StallQueries
     }
 
     private Stall Sum(
-        CampaignRecord campaign, List<int> group, string cause, long micros, IReadOnlyList<AgentId> draining)
+        CampaignRecord campaign, List<int> group, Wait cause, long micros, IReadOnlyList<AgentId> draining)
     {
-        if (cause.StartsWith(NoAgent, StringComparison.Ordinal)
-            && campaign.Activities[group[0]].State == ActivityState.Queued)
+        if (cause.Kind is WaitKind.CapableAgent or WaitKind.AbsentAgent or WaitKind.EvictedAgent)
         {
-            return DescribeUnplaced(campaign, group[0], cause, draining) with { Count = group.Count };
+            return DescribeUnplaced(campaign, group[0], draining) with { Count = group.Count };
         }
 
-        (int Index, string Until)[] ends = [.. group.Select(i => (i, Stall.UntilIn(LastNoteOf(campaign, i, micros))))];
-        return Describe(campaign, ends.MinBy(one => one.Until, StringComparer.Ordinal).Index, cause, micros) with
+        (int Index, Wait? Wait)[] ends = [.. group.Select(i => (i, LastNoteOf(campaign, i, micros).Facts.Wait))];
+        return Describe(campaign, ends.MinBy(one => Stall.EndOf(one.Wait)).Index, cause, micros) with
         {
             Count = group.Count,
-            LastUntil = ends.MaxBy(one => one.Until, StringComparer.Ordinal).Until,
+            Last = ends.MaxBy(one => Stall.EndOf(one.Wait)).Wait,
         };
     }
 
@@ -168,8 +180,8 @@ public sealed class StallQueries
         WorkerShape[] able = [.. workers.Shapes.Where(shape => shape.CanRun(owner, spec))];
         return able.Any(one => one.LifetimeMicros > 0 ? workers.ProblemOf(one) is null : workers.Total.MilliCores > 0)
             ? null
-            : able.Select(workers.ProblemOf).OfType<string>().FirstOrDefault() is { } problem
-                ? (problem, problem.Contains(WorkerNames.Suspended, StringComparison.Ordinal)
+            : able.Select(workers.ProblemOf).OfType<StatusNote>().FirstOrDefault() is { } problem
+                ? (problem.Text, problem.Facts.Wait!.Kind == WaitKind.SuspendedWorkers
                     ? "wait until that job is resumed or replaced" : $"correct that worker group at {member.Agent}")
             : ("no worker is connected", RemedyForWithdrawn(member, owner, spec)
                 ?? $"add a worker to {member.Agent} with 'swarm worker start'");
@@ -180,53 +192,60 @@ public sealed class StallQueries
         || _core.Sites.Links.Any(
             link => _core.Sites.GetRefusalReason(link, campaign.Graph, campaign.Owner, spec) is null);
 
-    private string NoteOf(CampaignRecord campaign, int index, long micros) =>
+    private StatusNote NoteOf(CampaignRecord campaign, int index, long micros) =>
         AwaitedHolder(campaign, index, micros) is { } wait
-            ? new Outage(OutageKind.Agent, wait.Holder.Text, true).Note(wait.UntilMicros, "it holds an earlier output")
+        && new Outage(OutageKind.Agent, wait.Holder.Text, true) is var absent
+            ? new StatusNote(
+                absent.Note(wait.UntilMicros, "it holds an earlier output"),
+                StatusFacts.Of(absent.WaitUntil(wait.UntilMicros)))
             : campaign.NoteOf(index);
 
     // An activity has no note during a try.
-    private string LastNoteOf(CampaignRecord campaign, int index, long micros) =>
-        NoteOf(campaign, index, micros) is { Length: > 0 } note ? note
+    private StatusNote LastNoteOf(CampaignRecord campaign, int index, long micros) =>
+        NoteOf(campaign, index, micros) is { Text.Length: > 0 } note ? note
             : _state.Ledger.Outages.Find(new ActivityId(campaign.Graph.Id, index))!.Note;
 
     private HolderWait? AwaitedHolder(CampaignRecord campaign, int index, long micros) =>
         campaign.Activities[index] is { State: ActivityState.Queued, DelayMillis: > 0 }
         && _state.Ledger.WaitOf(campaign, index) is { } wait && wait.UntilMicros > micros ? wait : null;
 
-    private string? CauseOf(CampaignRecord campaign, int index, long micros)
+    // What an activity waits for, without the deadline. The waits for a lease are those of its holder.
+    private Wait? CauseOf(CampaignRecord campaign, int index, long micros)
     {
-        string note = NoteOf(campaign, index, micros);
-        if (note.Length > 0)
+        if (NoteOf(campaign, index, micros) is { Text.Length: > 0, Facts.Wait: var noted })
         {
-            return note.Contains(LeaseNote.Prefix, StringComparison.Ordinal)
-                ? campaign.Activities[index].Holder.Agent.Text
-                : note.StartsWith(WorkerNames.SuspendedAs, StringComparison.Ordinal) ? Suspension
-                : Outage.SubjectIn(note);
+            return noted switch
+            {
+                { Kind: WaitKind.Lease } => new Wait(WaitKind.Lease, campaign.Activities[index].Holder.Agent.Text),
+                { Kind: WaitKind.Suspension } or { IsOutage: true } => noted with { UntilMicros = 0 },
+                _ => null,
+            };
         }
 
         return _state.Ledger.Outages.Find(new ActivityId(campaign.Graph.Id, index)) is { } wait
             && wait.Outage.Kind != OutageKind.Permanent && campaign.Activities[index].State != ActivityState.Running
             && (wait.IsHeld || micros - campaign.Activities[index].ReadyMicros < LongTryMicros)
-                ? wait.Outage.Subject : null;
+                ? wait.Outage.WaitUntil(0) : null;
     }
 
-    private Stall Describe(CampaignRecord campaign, int index, string cause, long micros)
+    private Stall Describe(CampaignRecord campaign, int index, Wait cause, long micros)
     {
+        StatusNote note = LastNoteOf(campaign, index, micros);
         if (AwaitedHolder(campaign, index, micros) is { } wait)
         {
-            return Create(campaign, index, cause, NoteOf(campaign, index, micros), RemedyFor(wait.Holder));
+            return Create(campaign, index, cause.Awaited, note, RemedyFor(wait.Holder));
         }
 
         AgentId holder = campaign.Activities[index].Holder.Agent;
-        string note = LastNoteOf(campaign, index, micros).Split("; publishing ")[0];
-        bool isLease = note.Contains(LeaseNote.Prefix, StringComparison.Ordinal);
+        string text = note.Facts.IsRead ? OlderTexts.WithoutClaim(note.Text) : note.Text;
+        StatusFacts facts = StatusFacts.Of(cause with { UntilMicros = Stall.EndOf(note.Facts.Wait) });
+        bool isLease = cause.Kind == WaitKind.Lease;
         if (isLease && _state.View.Find(holder) is not null && !_state.Ledger.IsSilent(holder))
         {
-            string worker = LeaseNote.Reported(note).Split(' ', ',') is ["worker", var name, ..] ? name : "NAME";
+            string worker = note.Facts.Worker ?? "NAME";
             return Create(
-                campaign, index, cause, $"at a worker of {holder}: {note}",
-                (note.EndsWith(WorkerNames.InSuspendedJob, StringComparison.Ordinal)
+                campaign, index, cause.Awaited, new($"at a worker of {holder}: {text}", facts with { Worker = worker }),
+                (note.Facts.Cause == StatusCause.WorkerSuspended
                     ? "wait until the batch system resumes it; to start again elsewhere"
                     : "repair the worker's network; if it is gone for good")
                 + $", run 'swarm worker revoke {worker}' at {holder}");
@@ -234,27 +253,25 @@ public sealed class StallQueries
 
         if (HasResult(campaign, index))
         {
-            return Create(
-                campaign, index, $"{cause}, for a result", $"finished at {holder}, and the result is kept: {note}",
-                RemedyFor(cause));
+            StatusNote kept = new($"finished at {holder}, and the result is kept: {text}", facts);
+            return Create(campaign, index, $"{cause.Awaited}, for a result", kept, RemedyFor(cause));
         }
 
         string tried = string.Join(
             ", ",
             _state.View.Members.Select(one => one.Agent).Where(one => campaign.HasFailedAt(index, one)).Take(MaxNamed));
         string reason =
-            campaign.NoteOf(index).Length > 0 && campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}"
-            : cause == Outage.FullDisk.Subject && tried.Length > 0 ? $"tried at {tried}: {note}" : note;
-        string remedy = cause == Suspension ? "wait until the batch system resumes it, or cancel the work"
-            : !isLease ? RemedyFor(cause)
-            : holder.IsSite && LeaseNote.Reported(note) == note ? "ask that site's operator to bring the host back"
+            campaign.NoteOf(index).Text.Length > 0 && campaign.Activities[index].State.IsOpen() ? $"at {holder}: {text}"
+            : cause.Kind == WaitKind.Disk && tried.Length > 0 ? $"tried at {tried}: {text}" : text;
+        string remedy = !isLease ? RemedyFor(cause)
+            : holder.IsSite && note.Facts.Covered is null ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
             : _state.Ledger.IsRestarting(campaign.Activities[index].Holder)
                 ? $"{holder} is being restarted; if it is not back in a minute, see its log" : RemedyFor(holder);
-        return Create(campaign, index, cause, reason, remedy);
+        return Create(campaign, index, cause.Awaited, new(reason, facts), remedy);
     }
 
-    private Stall DescribeUnplaced(CampaignRecord campaign, int index, string cause, IReadOnlyList<AgentId> draining)
+    private Stall DescribeUnplaced(CampaignRecord campaign, int index, IReadOnlyList<AgentId> draining)
     {
         ActivitySpec spec = campaign.Spec(index);
         (string Reason, string? Remedy)[] refusals =
@@ -269,6 +286,8 @@ public sealed class StallQueries
         IEnumerable<string> absent = AbsentFor(campaign.Owner, spec).DefaultIfEmpty(other);
         string remedy = refusals.FirstOrDefault().Remedy ?? $"start {string.Join(" or ", absent)}";
         string reasons = string.Join("; ", refusals.Take(MaxNamed).Select(one => one.Reason));
-        return Create(campaign, index, remedy, $"{cause} ({reasons})", $"{remedy}, or cancel the work");
+        StatusNote none = NoAgentFor(campaign.Owner, spec);
+        StatusNote why = none with { Text = $"{none.Text} ({reasons})" };
+        return Create(campaign, index, remedy, why, $"{remedy}, or cancel the work");
     }
 }

@@ -97,31 +97,42 @@ public sealed class WorkerQueries
     }
 
     /// <summary>Names the hosts of this agent's workers that a ready activity avoids.</summary>
-    internal IEnumerable<string> ExplainAvoided(CampaignRecord campaign, int index) =>
+    internal IEnumerable<StatusNote> ExplainAvoided(CampaignRecord campaign, int index) =>
         _workers.DemandOf(campaign, index).Avoided?.Where(host => host.Length > 0).Order(StringComparer.Ordinal)
             .Take(MaxNamed).ToArray() is [_, ..] hosts
-            ? [$"its step has failed on {string.Join(", ", hosts)}, so it waits for another node"] : [];
+            ? [StatusNote.Of($"its step has failed on {string.Join(", ", hosts)}, so it waits for another node")] : [];
 
     /// <summary>How long an agent is avoided for its failures, which no lost worker may prolong.</summary>
     internal long BackoffMicros(AgentId agent, CampaignId campaign) =>
         _state.Backoff.RemainingMicros(agent, campaign, _state.BrokerMicros);
 
     /// <summary>Says which of a member's workers a ready activity waits for; null if none could run it.</summary>
-    internal static string? Explain(Member member, CampaignOwner owner, ActivitySpec activity)
+    internal static StatusNote? Explain(Member member, CampaignOwner owner, ActivitySpec activity)
     {
         WorkerShape[] able = [.. member.Capabilities.Workers?.Shapes.Where(one => one.CanRun(owner, activity)) ?? []];
-        return able.Length == 0 ? null
-            : able.Select(member.Capabilities.Workers!.ProblemOf).ToArray() is var problems
-                && problems.All(problem => problem is not null) ? $"at {member.Agent}, {problems[0]}"
-            : $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
-                + (WorkerShape.NeedsSharing(activity) ? "node that shares its files " : "node ")
-                + (WorkerShape.DeclaredMicros(activity) is > 0 and long micros
-                    ? $"with {Math.Ceiling(micros / 60e6)} min of wall time left " : "")
-                + (member.Capabilities.Workers!.Shapes.Any(one => one.Owner.Length > 0) ? "for its owner " : "")
-                + $"(group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
-                + (member.Capabilities.Workers!.Total.MilliCores == 0 ? "none is connected, and " : "")
-                + (able.Any(one => one.LifetimeMicros > 0)
-                    ? "'swarm worker list' shows the pending allocations" : "'swarm worker start' adds one");
+        if (able.Length == 0)
+        {
+            return null;
+        }
+
+        WorkerOffer offer = member.Capabilities.Workers!;
+        if (able.All(one => offer.ProblemOf(one) is not null) && offer.ProblemOf(able[0]) is { } problem)
+        {
+            return StatusNote.Of($"at {member.Agent}, {problem.Text}", problem.Facts.Wait!.Kind, member.Agent.Text);
+        }
+
+        return StatusNote.Of(
+            $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
+            + (WorkerShape.NeedsSharing(activity) ? "node that shares its files " : "node ")
+            + (WorkerShape.DeclaredMicros(activity) is > 0 and long micros
+                ? $"with {Math.Ceiling(micros / 60e6)} min of wall time left " : "")
+            + (offer.Shapes.Any(one => one.Owner.Length > 0) ? "for its owner " : "")
+            + $"(group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
+            + (offer.Total.MilliCores == 0 ? "none is connected, and " : "")
+            + (able.Any(one => one.LifetimeMicros > 0)
+                ? "'swarm worker list' shows the pending allocations" : "'swarm worker start' adds one"),
+            WaitKind.Worker,
+            member.Agent.Text);
     }
 
     private static bool TryPack(Resources needs, List<Resources> free, (WorkerShape Shape, int MaxNodes) group)

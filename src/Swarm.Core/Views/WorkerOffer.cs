@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Core.Views;
 
@@ -18,7 +19,7 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
     public static Resources MaxTotal { get; } = new(1_000_000_000, 1L << 60, 1_000_000);
 
     /// <summary>The groups that get no workers, each with the reason and the remedy.</summary>
-    public IReadOnlyList<(string Group, string Problem)> Problems { get; init; } = [];
+    public IReadOnlyList<GroupProblem> Problems { get; init; } = [];
 
     /// <summary>The groups that expect more workers. Only the agent's own core learns this.</summary>
     public IReadOnlyList<string> Pending { get; init; } = [];
@@ -27,9 +28,18 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
     internal IReadOnlyList<WorkerShape> Withdrawn { get; init; } = [];
 
     /// <summary>Why a shape's group gets no workers, as a sentence that names it; null if nothing is wrong.</summary>
-    internal string? ProblemOf(WorkerShape shape) => Problems.Where(one => one.Group == shape.Group)
-        .Select(one => $"worker group '{Printable.Of(one.Group, 40)}' gets no nodes: "
-            + Printable.Of(one.Problem, MaxProblemLength)).FirstOrDefault();
+    internal StatusNote? ProblemOf(WorkerShape shape) => Problems.FirstOrDefault(one => one.Group == shape.Group)
+        is not { } problem ? null : StatusNote.Of(
+            $"worker group '{Printable.Of(problem.Group, 40)}' gets no nodes: "
+            + Printable.Of(problem.Text, MaxProblemLength),
+            problem.IsSuspended ? WaitKind.SuspendedWorkers : WaitKind.WorkerGroup);
+
+    /// <summary>The offer as the log keeps it under a protocol version.</summary>
+    internal WorkerOffer AsKnownIn(int protocol) => protocol >= ProtocolVersion.TypedStatus ? this : this with
+    {
+        Problems = protocol < ProtocolVersion.WorkerGroups
+            ? [] : [.. Problems.Select(one => GroupProblem.Read(one.Group, one.Text))],
+    };
 
     /// <summary>Whether an agent with some resources may run an activity on its own cores.</summary>
     internal bool LeavesToAgent(ActivitySpec activity, Resources own) => activity.Placement.Group is null

@@ -22,7 +22,7 @@ public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt
 
     /// <summary>Whether it met an outage before its program started, and so is a part of a wait.</summary>
     public bool IsProbe => Attempt.State == ActivityState.Created && Attempt.RunMicros(NowMicros) == 0
-        && WaitText.SubjectIn(Attempt.Message) is not null;
+        && Attempt.Facts.Wait is not null;
 
     /// <summary>Whether it only looked for an earlier result, and ran nothing.</summary>
     public bool IsReuseCheck => Attempt.Outcome() == AttemptOutcome.ReuseCheck;

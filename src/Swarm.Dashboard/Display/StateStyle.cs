@@ -70,7 +70,7 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
     {
         { Code: ErrorCode.AgentLost } => "Lost with its agent",
         { State: ActivityState.Created or ActivityState.Queued, Code: ErrorCode.None } => "Checked for reuse",
-        { State: ActivityState.Created } when WaitText.SubjectIn(attempt.Message) is not null => "Met an outage",
+        { MetOutage: true } => "Met an outage",
         { State: ActivityState.Created or ActivityState.Queued } => "Requeued",
         { State: ActivityState.Assigned } => "Assigned",
         { Figures.IsReused: true } => "Reused",

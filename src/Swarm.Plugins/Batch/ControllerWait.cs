@@ -22,7 +22,7 @@ internal sealed class ControllerWait(IBatchSystem system, ActivityContext contex
 
         // Waiting for the user's other jobs is queueing, which has no limit.
         _until = null;
-        Show($"{system.Title} is not accepting jobs: {why}");
+        Show($"{system.Title} is not accepting jobs: {why}", null);
     }
 
     private void Report(string why)
@@ -31,11 +31,15 @@ internal sealed class ControllerWait(IBatchSystem system, ActivityContext contex
         _until ??= time.GetUtcNow() + limit;
         if (time.GetUtcNow() >= _until)
         {
-            throw new SwarmException(ErrorCode.WaitExpired, _outage.Expiry(limit, why));
+            throw new SwarmException(ErrorCode.WaitExpired, _outage.Expiry(limit, why))
+            {
+                Facts = StatusFacts.Of(new Wait(WaitKind.BatchSystem, system.Title)),
+            };
         }
 
-        Show(_outage.Note(_until.Value, why));
+        Show(_outage.Note(_until.Value, why), _outage.WaitUntil(_until.Value) with { Kind = WaitKind.BatchSystem });
     }
 
-    private void Show(string line) => context.Progress.Report(new ActivityProgress(line) { IsWaiting = true });
+    private void Show(string line, Wait? wait) =>
+        context.Progress.Report(new ActivityProgress(line) { IsWaiting = true, Wait = wait });
 }

@@ -68,9 +68,10 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure()).First();
         IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{one.Key} ({one.Value.Message})");
         string more = _failed.Count > MaxShown ? ", …" : "";
-        return new PluginOutcome(
-            code, $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}")
+        string message = $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}";
+        return new PluginOutcome(code, message)
         {
+            Facts = _failed.Values.First(one => one.Code == code).Facts with { IsOfPart = true, Output = message },
             Usage = _usage,
             Ran = _ran,
         };

@@ -175,7 +175,7 @@ internal sealed class JobMonitor(
         }
 
         string job = $"job {id} of {system.Title}";
-        string silent = status is { IsSuspended: true } ? $"{WorkerNames.SuspendedAs}{job}, which" : system.Title;
+        string silent = status is { IsSuspended: true } ? $"suspended as {job}, which" : system.Title;
         bool isListedWaiting = status is null or { State: JobState.Queued };
         bool isWaiting = isListedWaiting && !Start.HasStarted;
 
@@ -184,9 +184,14 @@ internal sealed class JobMonitor(
         string line = pollError is not null ? $"{silent} is not responding: {pollError}"
             : status is null && isWaiting ? $"submitted as {job}"
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
-            : (status is { IsSuspended: true } ? WorkerNames.SuspendedAs : "running as ") + job
+            : (status is { IsSuspended: true } ? "suspended as " : "running as ") + job
                 + (note.Length > 0 ? $" on {note}" : "");
-        context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting, Suspensions = suspensions });
+        context.Progress.Report(new ActivityProgress(line)
+        {
+            IsWaiting = isWaiting,
+            Suspensions = suspensions,
+            Wait = status is { IsSuspended: true } && !isWaiting ? new Wait(WaitKind.Suspension) : null,
+        });
     }
 
     private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)
@@ -233,7 +238,8 @@ internal sealed class JobMonitor(
                     isAlone ? Tail(context.OutputLogPath) : "",
                     isAlone ? Tail(context.ErrorLogPath) : ""),
                 null);
-            return status.Remedy.Length == 0 ? own : own with { Message = $"{own.Message}\nhint: {status.Remedy}" };
+            return status.Remedy.Length == 0
+                ? own : own with { Message = $"{own.Message}\n{MessageLayout.Hint}{status.Remedy}" };
         }
 
         string why = status.Code switch
@@ -242,7 +248,10 @@ internal sealed class JobMonitor(
             ErrorCode.OutOfMemory => "exceeded its memory request; raise it with .Needs(memory: \"…\")",
             _ => $"was lost: {status.Note}",
         };
-        return new PluginOutcome(status.Code, $"{job} {why}");
+        return new PluginOutcome(status.Code, $"{job} {why}")
+        {
+            Facts = StatusFacts.Of(status.Code == ErrorCode.TimedOut ? StatusCause.WallTimeEnded : StatusCause.None),
+        };
     }
 
     private static string Tail(string path)

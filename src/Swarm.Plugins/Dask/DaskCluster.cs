@@ -72,7 +72,10 @@ internal sealed class DaskCluster : IAsyncDisposable
         PluginOutcome end = ProcessOutcome.Describe(await first, null);
         return new PluginOutcome(
             end.IsDone ? ErrorCode.ExitCode : end.Code,
-            $"the Dask {who} ended before the work did: {(end.IsDone ? "exit code 0" : end.Message)}");
+            $"the Dask {who} ended before the work did: {(end.IsDone ? "exit code 0" : end.Message)}")
+        {
+            Facts = (end.IsDone ? StatusFacts.OfExit(0) : end.Facts) with { IsOfPart = true },
+        };
     }
 
     /// <summary>Stops the workers and the scheduler, and waits for them.</summary>

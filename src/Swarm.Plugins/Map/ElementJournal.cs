@@ -164,8 +164,11 @@ internal sealed class ElementJournal : IDisposable
             + $"{(end.Message.Length > 0 ? ": " : "")}{Printable.Of(end.Message, MaxLength)})");
         string more = failed.Length > MaxShown ? ", …" : "";
         string never = notRun > 0 ? $"; {notRun} did not run" : "";
-        return new PluginOutcome(
-            failed.Length > 0 && failed[0].ExitCode < 0 ? ErrorCode.Signal : ErrorCode.ExitCode,
-            $"{failed.Length} of {_count} elements failed: {string.Join(", ", shown)}{more}{never}");
+        string message = $"{failed.Length} of {_count} elements failed: {string.Join(", ", shown)}{more}{never}";
+        StatusFacts first = failed.Length > 0 ? StatusFacts.OfExit(failed[0].ExitCode) : StatusFacts.None;
+        return new PluginOutcome(first.Signal is null ? ErrorCode.ExitCode : ErrorCode.Signal, message)
+        {
+            Facts = first with { IsOfPart = true, Output = message },
+        };
     }
 }

@@ -77,7 +77,10 @@ internal sealed class HttpRequester(
                 ErrorCode.PeerRefused,
                 $"'{remote.Redacted}' has an untrusted certificate; if the site has its own authority, start the "
                 + $"agent with SSL_CERT_FILE naming its certificate ({Printable.Of(unproven.Message)})",
-                failure);
+                failure)
+            {
+                Facts = StatusFacts.Of(StatusCause.UntrustedCertificate),
+            };
         }
         catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.ProxyTunnelError)
         {
@@ -104,6 +107,10 @@ internal sealed class HttpRequester(
     /// <summary>Creates the error for a transient transfer failure.</summary>
     internal static SwarmException TransientFailure(DataRef.Uri remote, string why, Outage? outage = null) =>
         new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}") { Outage = outage };
+
+    /// <summary>The facts of a server's answer. A refusal there is about credentials, not an agent's rules.</summary>
+    internal static StatusFacts FactsOf(ErrorCode answer) =>
+        StatusFacts.Of(answer == ErrorCode.NotAllowed ? StatusCause.AccessDenied : StatusCause.None);
 
     /// <summary>The outage that a broken connection shows; null if the server sent something invalid.</summary>
     internal static Outage? OutageOf(Exception failure) => failure.GetBaseException()
@@ -137,6 +144,7 @@ internal sealed class HttpRequester(
             code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)response.StatusCode})")
         {
             Outage = OutageOf((int)response.StatusCode),
+            Facts = FactsOf(code),
         };
     }
 

@@ -32,7 +32,11 @@ internal sealed class S3Session(
 
     /// <summary>A failure that names the reference.</summary>
     internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null, Outage? outage = null) =>
-        new(code, $"'{Printable.Of($"s3://{bucket}/{key}")}' at {store.Endpoint}: {why}", cause) { Outage = outage };
+        new(code, $"'{Printable.Of($"s3://{bucket}/{key}")}' at {store.Endpoint}: {why}", cause)
+        {
+            Outage = outage,
+            Facts = HttpRequester.FactsOf(code),
+        };
 
     /// <summary>Makes a call within the stall timeout.</summary>
     internal Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>

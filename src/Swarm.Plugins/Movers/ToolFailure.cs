@@ -9,6 +9,7 @@ internal static class ToolFailure
     internal const string RrsyncBusy = "Another instance of rrsync is already accessing";
 
     private const int MaxQuotedLength = 240;
+    private const string NoKey = "Permission denied (publickey";
     private const string DaemonBusy = "max connections";
     private const string FullDisk = "the destination disk is full or over quota: free some space there";
 
@@ -18,7 +19,7 @@ internal static class ToolFailure
         ("Host key verification failed", ErrorCode.PeerRefused,
             "the host's key is unknown or has changed: ask its operator, then correct the agent's "
             + "known_hosts (movers.ssh.knownHostsFile)"),
-        ("Permission denied (publickey", ErrorCode.PeerRefused,
+        (NoKey, ErrorCode.PeerRefused,
             "the host accepts none of this agent's keys: add the public key there, or name another with "
             + "movers.ssh.keyFile"),
         ("Permission denied, please try again", ErrorCode.PeerRefused, "the host requires a password; use a key"),
@@ -92,6 +93,7 @@ internal static class ToolFailure
             {
                 return new SwarmException(code, $"'{place}': {remedy} ({tool}: {Printable.Of(line, MaxQuotedLength)})")
                 {
+                    Facts = StatusFacts.Of(pattern == NoKey ? StatusCause.AccessDenied : StatusCause.None),
                     Outage = remedy == FullDisk || pattern is RrsyncBusy or DaemonBusy ? Outage.BusyServer : null,
                 };
             }

@@ -86,7 +86,10 @@ internal sealed class NoopPlugin : IActivityPlugin
 
         internal PluginOutcome Failure => Fail >= FirstErrorCode && Enum.IsDefined((ErrorCode)Fail)
             ? new PluginOutcome((ErrorCode)Fail, $"asked to fail with {(ErrorCode)Fail}")
-            : new PluginOutcome(ErrorCode.ExitCode, $"exit code {Fail}; it was asked to fail");
+            : new PluginOutcome(ErrorCode.ExitCode, $"exit code {Fail}; it was asked to fail")
+            {
+                Facts = new StatusFacts { ExitCode = Fail },
+            };
 
         internal bool FailsAt(Attempt attempt) => Fail != 0 && attempt.Number <= FailTimes;
 

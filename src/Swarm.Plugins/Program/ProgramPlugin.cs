@@ -212,7 +212,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
 
         if (end?.Failed is { } why)
         {
-            return new PluginOutcome(end.ErrorCode, Printable.Of(why, 500));
+            return new PluginOutcome(end.ErrorCode, Printable.Of(why, 500)).AsRead();
         }
 
         if (end?.Gone == true)

@@ -93,7 +93,7 @@ internal sealed partial class BashScript
         string command = _outline[Math.Max(start, StrictMode.Length)..].Split('\n')[0];
         string[] programs = [.. command.Split('|').Select(part => Program().Match(part).Groups[1].Value)];
         bool isPipeline = !Separator().IsMatch(command) && programs.Length <= MaxPrograms && !programs.Contains("");
-        return $" in line {_script.AsSpan(0, start).Count('\n') + 1}"
+        return $"line {_script.AsSpan(0, start).Count('\n') + 1}"
             + (isPipeline ? $" ({string.Join(" | ", programs)})" : "");
     }
 

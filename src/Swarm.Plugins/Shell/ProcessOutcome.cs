@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Shell;
@@ -5,7 +6,7 @@ namespace Swarm.Plugins.Shell;
 /// <summary>
 /// Converts a process result to a <see cref="PluginOutcome"/>: a summary line, then the last lines of the output.
 /// </summary>
-internal static class ProcessOutcome
+internal static partial class ProcessOutcome
 {
     private const int MaxLines = 5;
     private const int MaxTailLength = 1500;
@@ -38,10 +39,21 @@ internal static class ProcessOutcome
     internal static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, BashScript? script = null)
     {
         (string errorTail, int line) = BashScript.TakeNote(result.ErrorTail);
-        string place = script?.Locate(line, result) ?? (line > 0 ? $" in line {line}" : "");
+        string place = script?.Locate(line, result) ?? (line > 0 ? $"line {line}" : "");
         return DescribeException(result)
             ?? Describe(result with { ErrorTail = WithoutFrames(errorTail) }, limit, place);
     }
+
+    /// <summary>The failure of a program that exited with 0, for a reason that may have a second line.</summary>
+    internal static PluginOutcome DescribeMatch(string match) => new(ErrorCode.ExitCode, $"exit code 0, but {match}")
+    {
+        Facts = new StatusFacts
+        {
+            Cause = StatusCause.FailurePattern,
+            ExitCode = 0,
+            Output = match.Split('\n', 2) is [_, var line] ? line : "",
+        },
+    };
 
     /// <summary>A message on one line, for a table or a list.</summary>
     internal static string OneLine(string message) =>
@@ -64,39 +76,57 @@ internal static class ProcessOutcome
             return null;
         }
 
-        string exception = result.ErrorTail[(start + FunctionCalls.Threw.Length)..].Split('\n')[0];
-        return Failed(
-            ErrorCode.ExitCode,
-            Printable.Of(exception, MaxTailLength),
-            result with { ErrorTail = result.ErrorTail[..start] });
+        // The function host writes "TYPE in FILE:LINE: MESSAGE", or leaves out the place.
+        string exception = Printable.Of(
+            result.ErrorTail[(start + FunctionCalls.Threw.Length)..].Split('\n')[0], MaxTailLength);
+        GroupCollection thrown = Thrown().Match(exception).Groups;
+        StatusFacts facts = new()
+        {
+            Exception = thrown["type"].Value,
+            Location = thrown["place"].Value,
+            Output = exception,
+        };
+        return Failed(ErrorCode.ExitCode, exception, facts, result with { ErrorTail = result.ErrorTail[..start] });
     }
 
-    private static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, string place) => result switch
+    private static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, string place)
     {
-        { FailureMatch: { } match } => new PluginOutcome(ErrorCode.ExitCode, $"exit code 0, but {match}"),
-        { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
-        { End: ProcessEnd.OutOfMemory } => Failed(
-            ErrorCode.OutOfMemory,
-            "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",
-            result),
-        { End: ProcessEnd.Exited, ExitCode: BrokenPipe } => Failed(
-            ErrorCode.ExitCode,
-            $"exit code {BrokenPipe}{place}: a program wrote to a pipe whose reader had exited (SIGPIPE)",
-            result),
-        { End: ProcessEnd.Exited } => Failed(ErrorCode.ExitCode, $"exit code {result.ExitCode}{place}", result),
-        { End: ProcessEnd.Signaled } => Failed(
-            ErrorCode.Signal, $"ended by {SignalName(result.ExitCode)}{place}", result),
-        { End: ProcessEnd.TimedOut } => Failed(
-            ErrorCode.TimedOut, $"ran longer than its limit of {limit?.TotalSeconds} s", result),
-        _ => new PluginOutcome(ErrorCode.CannotStart, result.ErrorTail),
-    };
+        string where = place.Length > 0 ? $" in {place}" : "";
+        return result switch
+        {
+            { FailureMatch: { } match } => DescribeMatch(match),
+            { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
+            { End: ProcessEnd.OutOfMemory } => Failed(
+                ErrorCode.OutOfMemory,
+                "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",
+                StatusFacts.None,
+                result),
+            { End: ProcessEnd.Exited, ExitCode: var code } => Failed(
+                ErrorCode.ExitCode,
+                $"exit code {code}{where}"
+                + (code == BrokenPipe ? ": a program wrote to a pipe whose reader had exited (SIGPIPE)" : ""),
+                new StatusFacts { ExitCode = code, Location = place },
+                result),
+            { End: ProcessEnd.Signaled, ExitCode: var signal } => Failed(
+                ErrorCode.Signal,
+                $"ended by {SignalName(signal)}{where}",
+                new StatusFacts { Signal = signal, Location = place },
+                result),
+            { End: ProcessEnd.TimedOut } => Failed(
+                ErrorCode.TimedOut, $"ran longer than its limit of {limit?.TotalSeconds} s", StatusFacts.None, result),
+            _ => new PluginOutcome(ErrorCode.CannotStart, result.ErrorTail)
+            {
+                Facts = StatusFacts.Of(result.Cause).WithOutput(result.Cause == default ? result.ErrorTail : ""),
+            },
+        };
+    }
 
-    private static PluginOutcome Failed(ErrorCode code, string what, ProcessResult result)
+    private static PluginOutcome Failed(ErrorCode code, string what, StatusFacts facts, ProcessResult result)
     {
         bool isSilent = string.IsNullOrWhiteSpace(result.ErrorTail);
         string tail = LastLines(isSilent ? result.OutputTail : result.ErrorTail);
-        return new PluginOutcome(
-            code, tail.Length == 0 ? what : $"{what}; {(isSilent ? "stdout" : "stderr")} ends:\n{tail}");
+        string message = tail.Length == 0 ? what : $"{what}; {(isSilent ? "stdout" : "stderr")} ends:\n{tail}";
+        return new PluginOutcome(code, message) { Facts = facts.WithOutput(tail) };
     }
 
     private static string LastLines(string text)
@@ -110,4 +140,7 @@ internal static class ProcessOutcome
 
     private static string SignalName(int signal) =>
         s_signals.TryGetValue(signal, out string? name) ? $"signal {signal} ({name})" : $"signal {signal}";
+
+    [GeneratedRegex(@"\A(?<type>[^\s:]+)(?: in (?<place>.+?:[0-9]+))?: ")]
+    private static partial Regex Thrown();
 }

@@ -35,4 +35,7 @@ public sealed record ActivitySummary(
 
     /// <summary>Its progress, or what it waits for and until when; may be empty.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>What its message and its note say, as data: the exit code, its worker, or its wait.</summary>
+    public StatusFacts Facts { get; init; } = StatusFacts.None;
 }

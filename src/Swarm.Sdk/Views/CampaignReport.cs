@@ -15,6 +15,9 @@ public sealed record CampaignReport(
     /// <summary>How many different warnings were left out of <see cref="Warnings"/>.</summary>
     internal int UnlistedWarnings { get; init; }
 
+    /// <summary>The activity of <see cref="RootCause"/>; null if none failed.</summary>
+    internal string? RootCauseActivity { get; init; }
+
     /// <summary>Why activities make no progress, by cause.</summary>
     internal IReadOnlyList<CampaignWait> Waits { get; init; } = [];
 }

@@ -7,10 +7,13 @@ namespace Swarm.Sdk.Views;
 /// <param name="Remedy">What ends the wait; empty if they are only queueing.</param>
 internal sealed record CampaignWait(string Activity, int Count, string Reason, string Remedy)
 {
+    /// <summary>The wait of the first. A lease names the agent or site, and a worker if only that is lost.</summary>
+    internal StatusFacts Facts { get; init; } = StatusFacts.None;
+
     internal string Subject => $"'{Printable.Of(Activity, 60)}'{(Count > 1 ? $" and {Count - 1} more" : "")}";
 
     /// <summary>Whether they have started at a place that is now unreachable.</summary>
-    internal bool IsLease => Reason.Contains("unreachable, waiting until", StringComparison.Ordinal);
+    internal bool IsLease => Facts.Wait?.Kind == WaitKind.Lease;
 
     /// <summary>The reason and the remedy, for a terminal.</summary>
     internal IEnumerable<string> Lines =>

@@ -17,6 +17,9 @@ internal sealed record HealthReport(IReadOnlyList<HealthReport.Finding> Findings
     internal sealed record Finding(
         string Check, string Subject, string What, string Remedy, bool IsNote, bool IsOfBacklog = false)
     {
+        /// <summary>The id of the campaign that a finding about work names; null for other findings.</summary>
+        internal string? Campaign { get; init; }
+
         public override string ToString() => $"{What}{(What.Contains(": ") ? ';' : ':')} {Remedy}";
     }
 

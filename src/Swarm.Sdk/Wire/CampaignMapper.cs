@@ -23,8 +23,15 @@ internal static class CampaignMapper
     {
         Warnings = [.. wire.Warnings],
         UnlistedWarnings = wire.UnlistedWarnings,
-        Waits = [.. wire.Waits.Select(one => new Views.CampaignWait(one.Activity, one.Count, one.Reason, one.Remedy))],
+        RootCauseActivity = wire.HasRootCauseActivity ? wire.RootCauseActivity : OlderTexts.ActivityIn(wire.RootCause),
+        Waits = [.. wire.Waits.Select(Of)],
     };
+
+    internal static Views.CampaignWait Of(Protocol.V1.CampaignWait wire) =>
+        new(wire.Activity, wire.Count, wire.Reason, wire.Remedy)
+        {
+            Facts = wire.Facts is null ? OlderTexts.OfStall(wire.Reason) : FactsCodec.Decode(wire.Facts),
+        };
 
     internal static Views.ActivitySummary Of(Protocol.V1.ActivitySummary wire) => new(
         wire.Index, wire.Name, wire.Plugin, Of(wire.State), wire.Attempt, wire.Agent, Of(wire.Code), wire.Message,
@@ -38,6 +45,8 @@ internal static class CampaignMapper
         Logs = [.. wire.Logs],
         Step = wire.Step,
         Note = wire.Note,
+        Facts = wire.Facts is not null ? FactsCodec.Decode(wire.Facts) : Model.StatusFacts.OfActivity(
+            Of(wire.State), OlderTexts.OfMessage(Of(wire.Code), wire.Message), OlderTexts.OfNote(wire.Note)),
     };
 
     internal static ActivityReport Of(ActivityReply wire) => new(
@@ -65,7 +74,10 @@ internal static class CampaignMapper
             Usage = ModelCodec.Decode(wire.Usage),
             IsReused = wire.Reused,
             Environment = wire.Worker.Length > 0 ? Model.RunFigures.None.OnWorker(wire.Worker).Environment : "",
-        });
+        })
+    {
+        Facts = FactsCodec.OfMessage(wire.Facts, Of(wire.Code), wire.Message),
+    };
 
     internal static CampaignPlan Of(PlanReply wire) =>
         new([.. wire.Activities.Select(Of)], [.. wire.Problems], (long)wire.BytesToMove)
@@ -73,7 +85,17 @@ internal static class CampaignMapper
             ResumedFrom = wire.ResumedFrom,
         };
 
-    internal static Explanation Of(ExplainReply wire) => new([.. wire.Reasons], [.. wire.Candidates.Select(Of)]);
+    internal static Explanation Of(ExplainReply wire) => new([.. wire.Reasons], [.. wire.Candidates.Select(Of)])
+    {
+        Waits =
+        [
+            .. from one in wire.Reasons.Index()
+               let wait = one.Index < wire.Waits.Count
+                   ? FactsCodec.Decode(wire.Waits[one.Index]) : OlderTexts.OfReason(one.Item)
+               where wait is not null
+               select (wait, one.Item),
+        ],
+    };
 
     internal static DataPlaces Of(LocateReply wire) =>
         new([.. wire.Files.Select(ModelCodec.Decode)], [.. wire.Locations.Select(Of)])

@@ -45,7 +45,11 @@ internal sealed class HealthClient(FailoverConnection connection)
             : null;
 
     internal static HealthReport.Finding Read(HealthFinding wire) =>
-        new(wire.Check, wire.Subject, wire.What, wire.Remedy, wire.IsNote, wire.IsOfBacklog);
+        new(wire.Check, wire.Subject, wire.What, wire.Remedy, wire.IsNote, wire.IsOfBacklog)
+        {
+            Campaign = wire.HasCampaignId ? wire.CampaignId
+                : wire.Check == HealthFindings.Work ? OlderTexts.CampaignIn(wire.What) : null,
+        };
 
     internal static HealthReport.WorkerGroup Read(WorkerGroupStatus wire) => new(
         wire.Agent, wire.Group, wire.Workers, wire.MilliCores / 1e3, wire.BusyMilliCores / 1e3,

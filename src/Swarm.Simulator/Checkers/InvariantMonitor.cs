@@ -123,6 +123,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(_archive.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(CampaignEndChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(WarningChecker.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(FactsChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(EnvironmentChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));

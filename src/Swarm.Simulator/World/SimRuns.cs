@@ -58,6 +58,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     internal long TrueMicros(ActivitySpec spec) =>
         (long?)(RunTimes?[spec.Name] ?? spec.ExpectedTime)?.TotalMicroseconds ?? Undeclared(spec).Micros;
 
+    /// <summary>The failure of a program.</summary>
+    internal static ActivityOutcome.Failed ExitWith(int code, RunFigures figures) =>
+        new(ErrorCode.ExitCode, $"exit code {code}", figures) { Facts = StatusFacts.OfExit(code) };
+
     /// <summary>Starts a run by staging its inputs.</summary>
     internal void Start(SimProcess process, RunOrder order)
     {
@@ -94,7 +98,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
         if (process.Agent.FailPermille > 0 && rng.Below(1000) < process.Agent.FailPermille)
         {
-            ActivityOutcome failed = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
+            ActivityOutcome failed = ExitWith(1, RunFigures.None);
             clock.After(1_000, () => End(process, order, failed));
             return;
         }
@@ -179,7 +183,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         };
         Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Fetches.Name(order.Activity);
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
-            : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
+            : rng.Below(1000) < FailPermille ? ExitWith(1, figures)
             : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, Fetches.BytesOf(order.Spec), null), figures)
                 .WithWarning(order.Activity.Index % 7 == 3 ? "a process was killed" : "");
         SimPrograms.Program program = process.Agent.Programs.Start(process, order);

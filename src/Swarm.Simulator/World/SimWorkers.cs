@@ -65,8 +65,8 @@ internal sealed class SimWorkers(SimWorld world, Rng rng, int count, bool areSte
         }
         else if (!areSteady && !node.IsUniversal && order.Worker[^1] is '2' or '7')
         {
-            world.Runs.End(process, order, new ActivityOutcome.Failed(
-                ErrorCode.ExitCode, $"exit code 12{order.Worker[^1]}", RunFigures.None.OnWorker(order.Worker)));
+            int code = order.Worker[^1] == '7' ? 127 : 122;
+            world.Runs.End(process, order, SimRuns.ExitWith(code, RunFigures.None.OnWorker(order.Worker)));
         }
 
         void Require(bool holds, string otherwise)
@@ -106,7 +106,13 @@ internal sealed class SimWorkers(SimWorld world, Rng rng, int count, bool areSte
     }
 
     private void EndRuns(Node node) => node.Runs.ForEach(
-        run => world.Runs.End(node.Process, run, new ActivityOutcome.Released(ErrorCode.JobLost, "worker lost")));
+        run => world.Runs.End(
+            node.Process,
+            run,
+            new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {run.Worker}: it has left")
+            {
+                Facts = new StatusFacts { Cause = StatusCause.WorkerLost, Worker = run.Worker },
+            }));
 
     private void Add(SimProcess process, bool isUniversal)
     {

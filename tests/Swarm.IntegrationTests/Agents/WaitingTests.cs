@@ -161,7 +161,7 @@ public sealed class WaitingTests
         LiveAgent agent, CampaignGraph graph, string subject, bool hasResult = false)
     {
         Assert.True(await agent.Get<ICoreReader>().WaitAsync(
-            core => Outage.SubjectIn(core.Queries.Find(graph.Id)!.Activity(0).Note) == subject,
+            core => core.Queries.Find(graph.Id)!.Activity(0).Facts.Wait?.Awaited == subject,
             TimeSpan.FromSeconds(30),
             default));
         Assert.Contains(

@@ -66,7 +66,7 @@ public sealed class ModuleTests : EnvironmentTestBase
             .Fail(Orders.Single(Line("shell", "true > x", (Option, "beam beam/9"))));
 
         Assert.Equal(ErrorCode.PluginRefused, failed.Code);
-        Diagnosis diagnosis = FailureClassifier.Of(failed.Code, failed.Message);
+        Diagnosis diagnosis = FailureClassifier.Of(failed.Code, failed.Message, failed.Facts);
         Assert.Equal(
             ("missing-module", "cannot load the module beam/9; compare with 'module avail' on this agent"),
             (diagnosis.Rule.Id, diagnosis.Evidence));

@@ -149,12 +149,14 @@ internal sealed class TestSite : IAsyncDisposable
 
     internal bool Has(string path) => Path.Exists(Path.Combine(Root, path));
 
-    internal Task<ActivityOutcome> Start(RunOrder order)
+    internal async Task<ActivityOutcome> Start(RunOrder order)
     {
         TaskCompletionSource<ActivityOutcome> end = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _ends[(order.Activity, order.Attempt)] = end;
         Runner.Start(order);
-        return end.Task.WaitAsync(s_timeout);
+        ActivityOutcome outcome = await end.Task.WaitAsync(s_timeout);
+        OlderReaders.AssertAgree(outcome);
+        return outcome;
     }
 
     /// <summary>Runs an attempt and publishes its outputs, as if the log had accepted the result.</summary>

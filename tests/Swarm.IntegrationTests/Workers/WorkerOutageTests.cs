@@ -191,7 +191,7 @@ public sealed class WorkerOutageTests
 
         await LendingAgent.UntilAsync(() => path.Bytes - sent > 4 << 20);
         File.WriteAllText(lender.PathOf("gate"), "");
-        await lender.UntilAsync(queries => Outage.SubjectIn(queries.Find(id)!.Activity(0).Note) == "disk space");
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(0).Facts.Wait?.Kind == WaitKind.Disk);
         File.Delete($"{disk.Path}/ballast");
 
         Assert.Equal(

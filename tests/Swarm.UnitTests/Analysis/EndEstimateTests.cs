@@ -38,7 +38,8 @@ public sealed class EndEstimateTests
     public void There_is_none_during_an_outage()
     {
         TraceChange assigned = new(Start, 0, ActivityState.Assigned, 1, "a");
-        TraceChange released = new(Start, 0, ActivityState.Created) { Message = Outage.FullDisk.Note(0, "full") };
+        TraceChange released =
+            new(Start, 0, ActivityState.Created) { Facts = StatusFacts.Of(new Wait(WaitKind.Disk)) };
 
         Assert.Null(Learned(1).EstimateEnd(FanIn(4).With([assigned, released])));
     }

@@ -130,7 +130,8 @@ public sealed class FailureFindingTests
         for (int i = 0; i < 4; i++)
         {
             _campaign.Succeed(_campaign.Add($"align-{i}"), "later");
-            _campaign.Fail(_campaign.Add($"align-x{i}"), WorkerNames.Outlasted, "first", ErrorCode.PluginRefused);
+            _campaign.Fail(
+                _campaign.Add($"align-x{i}"), "it outlasted a whole allocation", "first", ErrorCode.PluginRefused);
         }
 
         Assert.Equal("allocation-too-short", Assert.Single(_campaign.Findings()).Rule);
@@ -210,7 +211,7 @@ public sealed class FailureFindingTests
 
         Finding finding = Assert.Single(_campaign.Findings());
 
-        Assert.Equal(("checksum-mismatch", "wrong digest"), (finding.Rule, finding.Evidence));
+        Assert.Equal(("checksum-mismatch", "requeued 6 times; last: wrong digest"), (finding.Rule, finding.Evidence));
     }
 
     [Fact]

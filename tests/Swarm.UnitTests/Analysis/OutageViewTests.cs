@@ -16,7 +16,7 @@ namespace Swarm.UnitTests.Analysis;
 /// <summary>Each view names what work waits for, and none blames the campaign.</summary>
 public sealed class OutageViewTests
 {
-    private const string Until = "until 1970-01-01 00:00:00 UTC";
+    private const string Until = "until 1970-01-01 00:00:01 UTC";
     private const string ForFile = $"waiting {Until} for agent 'scope': it has 'scope://frames'";
     private const string ForOutput = "no holder; waiting up to 259200 s for agent 'scope' before computing it again";
 
@@ -46,7 +46,8 @@ public sealed class OutageViewTests
         _campaign.Now = 600;
         CampaignTrace trace = _campaign.Trace(ActivityState.Running);
 
-        CampaignAnalysis analysis = CampaignAnalyzer.Analyze(trace, new() { Waits = [new("file", 2, ForFile, "x")] });
+        CampaignAnalysis analysis =
+            CampaignAnalyzer.Analyze(trace, new() { Waits = [OlderAgent.Waits("file", 2, ForFile, "x")] });
 
         Assert.Equal("3 activities: 2 waiting, 1 created. Found 1 warning.", analysis.Summary);
         Assert.Equal($"'file' and 1 more wait for agent 'scope', the first {Until}", analysis.Findings[0].Title);
@@ -62,11 +63,13 @@ public sealed class OutageViewTests
         int orphan = _campaign.Mark(_campaign.Add("old"), ActivityState.Queued);
         AnalysisContext context = new()
         {
-            Waits = [new("acquire", 1, $"at scope: unreachable, waiting {Until}", "start scope")],
-            Explanations = new Dictionary<int, IReadOnlyList<string>>
+            Waits = [OlderAgent.Waits("acquire", 1, $"at scope: unreachable, waiting {Until}", "start scope")],
+            Explanations = new Dictionary<int, Explanation>
             {
-                [placed] = ["no current member can run it while agent 'scope' is away: a: it is placed on 'scope'"],
-                [orphan] = ["no current member can run it since agent 'b' was evicted: a: it is placed on 'b'"],
+                [placed] = OlderAgent.Explains(
+                    "no current member can run it while agent 'scope' is away: a: it is placed on 'scope'"),
+                [orphan] = OlderAgent.Explains(
+                    "no current member can run it since agent 'b' was evicted: a: it is placed on 'b'"),
             },
         };
 
@@ -93,7 +96,10 @@ public sealed class OutageViewTests
 
         Assert.All(events, one => Assert.Equal(
             one.IsPrinted,
-            tries.IsNews(new CampaignEvent(1, default, "x", one.State, 1, "a", 0, one.Message, RunFigures.None))));
+            tries.IsNews(new CampaignEvent(1, default, "x", one.State, 1, "a", 0, one.Message, RunFigures.None)
+            {
+                Facts = OlderTexts.OfMessage(ErrorCode.TransferFailed, one.Message),
+            })));
     }
 
     [Theory]
@@ -104,7 +110,10 @@ public sealed class OutageViewTests
     [InlineData(ActivityState.Running, $"unreachable, waiting {Until}", "Running")]
     public void The_table_shows_the_wait(ActivityState state, string note, string text)
     {
-        ActivitySummary row = new(0, "x", "", state, 1, "", 0, "", default, default, default, 0, []) { Note = note };
+        ActivitySummary row = new(0, "x", "", state, 1, "", 0, "", default, default, default, 0, [])
+        {
+            Facts = OlderTexts.OfNote(note),
+        };
 
         Assert.Equal(text, CampaignReports.StateOf(row).Text);
     }
@@ -113,22 +122,24 @@ public sealed class OutageViewTests
     public async Task A_group_has_its_first_and_last_deadline_and_leads_to_its_campaign()
     {
         CampaignId id = CampaignId.New();
-        (string, Stall) Ending(int second) =>
-            ("ann", new("", new(id, 0), $"r{second}", s_scope.Note(second * 1_000_000L, "off"), "x")
-            {
-                CampaignName = "src",
-            });
+        (string, Stall) Ending(int second) => ("ann", new(
+            "", new(id, 0), $"r{second}", s_scope.Note(second * 1_000_000L, "off"), "x",
+            StatusFacts.Of(s_scope.WaitUntil(second * 1_000_000L)))
+        {
+            CampaignName = "src",
+        });
 
-        string what = Assert.Single(StateChecks.OfStalls([Ending(5), Ending(9), Ending(0)])).What;
+        Swarm.Protocol.V1.HealthFinding found = Assert.Single(StateChecks.OfStalls([Ending(5), Ending(9), Ending(1)]));
+        string what = found.What;
         CampaignSummary campaign = new("other", "src", ActivityState.Running, 3, 0, 0, 0, 0, 0, default, null, 1);
         string page = await Html.RenderAsync<CampaignsPage>(new CampaignsModel([campaign], default, "", "", "", 1)
         {
-            Problems = [new("work", what, "x", false)],
+            Problems = [new("work", what, "x", false) { Campaign = found.CampaignId }],
             Stalled = new Dictionary<string, int> { ["other"] = 3 },
         });
 
         Assert.Equal(
-            $"'r0' of src ({id}) and 2 more: waiting {Until} for agent 'scope': off "
+            $"'r1' of src ({id}) and 2 more: waiting {Until} for agent 'scope': off "
             + "(the last of them waits until 1970-01-01 00:00:09 UTC)",
             what);
         Assert.Contains($"href=\"{Urls.Campaign(id.Text)}\"", page);

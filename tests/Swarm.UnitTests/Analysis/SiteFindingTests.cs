@@ -138,6 +138,6 @@ public sealed class SiteFindingTests
         new AnalysisContext
         {
             Sites = [new SiteStatus("hpc", state, SiteQuota.Default, [])],
-            Explanations = new Dictionary<int, IReadOnlyList<string>> { [0] = reasons },
+            Explanations = new Dictionary<int, Explanation> { [0] = OlderAgent.Explains(reasons) },
         });
 }

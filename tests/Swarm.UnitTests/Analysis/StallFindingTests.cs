@@ -97,6 +97,6 @@ public sealed class StallFindingTests
         ActivityState.Running,
         new AnalysisContext
         {
-            Explanations = explanations.ToDictionary(one => one.Activity, IReadOnlyList<string> (one) => one.Reasons),
+            Explanations = explanations.ToDictionary(one => one.Activity, one => OlderAgent.Explains(one.Reasons)),
         });
 }

@@ -8,7 +8,7 @@ public sealed class ArchitectureRuleTests
 {
     private static readonly Dictionary<string, ArchitectureRule> s_rules =
         new[] { TaskRules.All, BoundaryRules.All, FolderRules.All, HygieneRules.All, DocumentationRules.All,
-            LogRules.All, WiringRules.All, AttemptRules.All }
+            LogRules.All, WiringRules.All, AttemptRules.All, MessageRules.All }
         .SelectMany(rules => rules).ToDictionary(rule => rule.Name);
 
     public static TheoryData<string> Rules => [.. s_rules.Keys];

@@ -11,6 +11,7 @@ using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.UnitTests.Core;
+using Swarm.UnitTests.Core.Status;
 using Xunit;
 using V1 = Swarm.Protocol.V1;
 
@@ -102,6 +103,11 @@ internal sealed class ScriptedLog
         {
             script.AddLease();
             script.AddWaits();
+        }
+
+        if (protocol >= ProtocolVersion.TypedStatus)
+        {
+            script.AddFacts();
         }
 
         script.AddMembership();
@@ -357,7 +363,7 @@ internal sealed class ScriptedLog
         TakeSnapshot();
         if (_log.State.Views.Protocol >= ProtocolVersion.WorkerGroups)
         {
-            WorkerOffer shrunk = new(shapes[..1], new Resources(0), true) { Problems = [("cpu", "refused")] };
+            WorkerOffer shrunk = new(shapes[..1], new Resources(0), true) { Problems = [new("cpu", "refused")] };
             Append("b", new LogEntry.WorkersOffered(_b.Incarnation, shrunk));
             TakeSnapshot();
         }
@@ -465,6 +471,21 @@ internal sealed class ScriptedLog
             Outage = Outage.BusyServer with { Name = "https://archive" },
         });
         Assert.True(_log.State.Ledger.Outages.Find(new ActivityId(graph.Id, 0))?.IsHeld);
+        TakeSnapshot();
+    }
+
+    private void AddFacts()
+    {
+        CampaignGraph graph = Submit("typed", null, [Step("noted"), Step("failed")]).Graph;
+        (ActivityId activity, Attempt attempt) = _log.Assign(graph, 0, _b);
+        StatusNote note = new("awaited", SampleFacts.All with { IsOfPart = false, AreLeftoversKept = false });
+        Append("b", new LogEntry.Running(_b, [new(activity, attempt, ActivityState.Running, note)]));
+        _log.Run(graph, 1, _b, new ActivityOutcome.Failed(ErrorCode.BadReference, "edited", Figures(2))
+        {
+            Facts = SampleFacts.All with { HasSavedCheckpoint = false },
+        });
+        WorkerOffer offer = new([], new Resources(0), true) { Problems = [new("cpu", "held", IsSuspended: true)] };
+        Append("b", new LogEntry.WorkersOffered(_b.Incarnation, offer));
         TakeSnapshot();
     }
 

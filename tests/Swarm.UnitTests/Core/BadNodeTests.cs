@@ -19,7 +19,10 @@ public sealed class BadNodeTests
     private static readonly WorkerShape s_shape = new("g", Resources.OneCore) { LifetimeMicros = 57 * Minute };
     private static readonly ActivityOutcome s_done = new ActivityOutcome.Succeeded(OutputManifest.Empty, new());
     private static readonly ActivityOutcome s_cut =
-        new ActivityOutcome.Released(ErrorCode.JobLost, $"worker bad-1: {WorkerNames.TimeIsUp}");
+        new ActivityOutcome.Released(ErrorCode.JobLost, "worker bad-1: its wall time has ended")
+        {
+            Facts = new() { Worker = "bad-1", Cause = StatusCause.WallTimeEnded },
+        };
 
     private readonly LogBuilder _log = new(memoryBytes: 1000);
     private readonly WorkerTable _workers;
@@ -190,7 +193,8 @@ public sealed class BadNodeTests
         Assert.Equal(150, campaign.Spec(0).Resources.MemoryBytes);
     }
 
-    private static ActivityOutcome.Failed Exit(int code) => new(ErrorCode.ExitCode, $"exit code {code}", new());
+    private static ActivityOutcome.Failed Exit(int code) =>
+        new(ErrorCode.ExitCode, $"exit code {code}", new()) { Facts = StatusFacts.OfExit(code) };
 
     private CampaignRecord Submit() => _log.Submit(CampaignOwner.Local, null, [
         .. Enumerable.Range(0, 10).Select(

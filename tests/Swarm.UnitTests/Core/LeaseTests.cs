@@ -122,7 +122,7 @@ public sealed class LeaseTests
         Start(s_job with { Placement = Placement.Parse("b"), TimeLimit = TimeSpan.FromMinutes(5) });
         Work(ActivityState.Running, 1, "step 7");
         Remove();
-        Assert.Equal("unreachable, waiting until 2023-11-17 22:14:26 UTC; last: step 7", _campaign.NoteOf(0));
+        Assert.Equal("unreachable, waiting until 2023-11-17 22:14:26 UTC; last: step 7", _campaign.NoteOf(0).Text);
         ReplicatedState loaded = new(_log.Settings);
         loaded.Load(_log.State.Save());
         Assert.Equal(Ledger.Awaited, loaded.Ledger.Awaited);

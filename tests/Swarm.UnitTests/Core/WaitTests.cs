@@ -34,7 +34,7 @@ public sealed class WaitTests
         long start = _log.State.BrokerMicros;
         while (RunReady(Met(s_server with { IsConfirmed = hasAnswered })) > 0 && !_campaign.IsFinal)
         {
-            Assert.Equal(s_server.Name, Outage.SubjectIn(_campaign.NoteOf(0)));
+            Assert.Equal(s_server.Name, _campaign.NoteOf(0).Facts.Wait?.Subject);
             PassUntilDue();
         }
 

@@ -52,7 +52,7 @@ public sealed class RunProgressTests
     }
 
     private RunProgress Make(bool isWaiting) => new(
-        (state, note) => _reports.Writer.WriteAsync((state, note)), isWaiting, _time, CancellationToken.None);
+        (state, note) => _reports.Writer.WriteAsync((state, note.Text)), isWaiting, _time, CancellationToken.None);
 
     // Advances the clock until a throttled report is sent.
     private async Task<(ActivityState State, string Note)> Next()

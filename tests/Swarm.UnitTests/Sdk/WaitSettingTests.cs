@@ -32,9 +32,4 @@ public sealed class WaitSettingTests
 
         Assert.Equal(["use 0 to 30 days", "use 0 to 30 days"], refused.Problems.Select(one => one.Remedy));
     }
-
-    [Fact]
-    public void Other_users_see_until_when_work_waits_but_not_why() => Assert.Equal(
-        "it is waiting until 1970-01-01 00:00:01 UTC",
-        Outage.WithoutCause($"it is {Outage.FullDisk.Note(1_000_000, "the program's output")}"));
 }

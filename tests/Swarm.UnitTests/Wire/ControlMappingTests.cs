@@ -16,7 +16,10 @@ public sealed class ControlMappingTests
     {
         CampaignChange change = new(
             s_graph.Id, 4, 1_700_000_000_000_000, 0, ActivityState.Failed, Attempt.First,
-            AgentId.Parse("cluster"), ErrorCode.ExitCode, "exit code 7", new RunFigures(1, 2, 3, 4));
+            AgentId.Parse("cluster"), ErrorCode.ExitCode, "exit code 7", new RunFigures(1, 2, 3, 4))
+        {
+            Facts = StatusFacts.OfExit(7),
+        };
 
         Raw.CampaignChange wire = ControlMapping.Write(change, s_graph);
 
@@ -32,6 +35,7 @@ public sealed class ControlMappingTests
             Agent = "cluster",
             Code = new Raw.ErrorCode { Number = 200 },
             Message = "exit code 7",
+            Facts = new Raw.StatusFacts { ExitCode = 7 },
             StagedBytes = 1,
             StagingMicros = 2,
             RanMicros = 3,

@@ -162,6 +162,9 @@ public sealed class LogEntryCodecTests
             HexOf(new LogEntry.Assigned(slot, new Batch(items), new Certificate(slot, 1, default, [vote]))));
         Assert.Equal(
             "621c0a050a016110021201641a1010061801220a1a0808ac0212016d1805",
+            HexOf(new LogEntry.Finished(author, [new RunResult(items[1].Activity, Attempt.First, outcome.AsRead())])));
+        Assert.Equal(
+            "621e0a050a016110021201641a1210061801220c1a0808ac0212016d18052a00",
             HexOf(new LogEntry.Finished(author, [new RunResult(items[1].Activity, Attempt.First, outcome)])));
     }
 

@@ -171,7 +171,7 @@ internal static class ValueGenerators
             GetsKeptData = (n & 4) > 0,
             LifetimeMicros = n,
         }
-        select new WorkerOffer([shape], new(n + 3), n > 7) { Problems = n % 3 > 0 ? [] : [("g", name)] };
+        select new WorkerOffer([shape], new(n + 3), n > 7) { Problems = n % 3 > 0 ? [] : [new("g", name, n > 4)] };
 
     private static Gen<Resources> Resources =>
         from cores in Ints

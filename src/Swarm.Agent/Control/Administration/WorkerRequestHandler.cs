@@ -36,7 +36,7 @@ internal sealed class WorkerRequestHandler(
             Attempts = runs.Count(),
             BusyMilliCores = runs.Sum(run => run.MilliCores),
             Note = runs.Max(run => run.AwaitedUntil) is { } until
-                ? LeaseNote.Of(until.ToUnixTimeMilliseconds() * 1000, "") : "unreachable",
+                ? LeaseNote.Of(until.ToUnixTimeMilliseconds() * 1000) : "unreachable",
         });
 
     internal V1.ListWorkersReply List(bool showsTokens) => new()

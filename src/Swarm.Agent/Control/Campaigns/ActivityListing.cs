@@ -60,7 +60,11 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
                 && HasOutputs(campaign, index, activity, request))
             {
                 V1.ActivitySummary summary = SummaryMapper.Of(campaign, index, watch);
-                (summary.Message, summary.Note) = mayReadMessages ? (summary.Message, summary.Note) : ("", "");
+                if (!mayReadMessages)
+                {
+                    SummaryMapper.HideMessages(summary);
+                }
+
                 if (request is { WithResults: true, Outputs: not V1.ListActivitiesRequest.Types.Outputs.Kept })
                 {
                     ResultLayout layout =

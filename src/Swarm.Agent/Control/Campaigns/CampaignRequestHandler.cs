@@ -91,7 +91,7 @@ internal sealed class CampaignRequestHandler(
         {
             graph = change.Activity < graph.Activities.Count ? graph : latestGraph();
             V1.CampaignChange wire = ControlMapping.Write(change, graph);
-            wire.Message = isOwn ? wire.Message : "";
+            (wire.Message, wire.Facts) = isOwn ? (wire.Message, wire.Facts) : ("", null);
             return wire;
         }
     }
@@ -203,10 +203,9 @@ internal sealed class CampaignRequestHandler(
             .Select(index => SummaryMapper.Of(campaign, index, watch)));
         if (!CampaignAccess.Has(caller, campaign))
         {
-            // Messages contain program output, which only the owner and operators may read.
             foreach (V1.ActivitySummary activity in reply.Activities)
             {
-                activity.Message = activity.Note = "";
+                SummaryMapper.HideMessages(activity);
             }
 
             return (reply, null);
@@ -216,12 +215,16 @@ internal sealed class CampaignRequestHandler(
         {
             string name = Printable.Of(campaign.Graph.Activities[campaign.RootCause].Name, 60);
             reply.RootCause = $"'{name}' failed: {campaign.RootCauseMessage}";
+            reply.RootCauseActivity = campaign.Graph.Activities[campaign.RootCause].Name;
         }
 
         CampaignGraph graph = campaign.Graph;
         foreach (V1.ActivitySummary activity in reply.Activities)
         {
-            activity.Note = queries.Stalls.HolderNoteOf(new ActivityId(graph.Id, activity.Index), now) ?? activity.Note;
+            if (queries.Stalls.HolderNoteOf(new ActivityId(graph.Id, activity.Index), now) is { } note)
+            {
+                (activity.Note, activity.Facts.Wait) = (note.Text, FactsCodec.Encode(note.Facts.Wait));
+            }
         }
 
         (IEnumerable<string> warnings, reply.UnlistedWarnings) =

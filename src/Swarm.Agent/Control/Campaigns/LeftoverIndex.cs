@@ -52,7 +52,7 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
     // A failed project keeps what its finished jobs have made.
     private CampaignChange[] EndsOf(CampaignGraph graph) =>
     [
-        .. watch.WarningsOf(graph.Id).Where(end => Leftovers.AreKept(end.Message)),
+        .. watch.WarningsOf(graph.Id).Where(end => end.Facts.AreLeftoversKept),
         .. Enumerable.Range(0, graph.Activities.Count).Where(index => EngineProjects.IsProject(graph.Activities[index]))
             .Select(index => watch.LastOf(new ActivityId(graph.Id, index))).OfType<CampaignChange>()
             .Where(last => last.State == ActivityState.Failed),

@@ -49,6 +49,7 @@ internal static class SummaryMapper
         RunFigures figures = last?.Figures ?? RunFigures.None;
         long began = RunFigures.StartOf(activity.BeganMicros, watch.RunningMicrosOf(id));
         bool waited = activity.ReadyMicros > 0 && began > 0;
+        StatusFacts facts = StatusFacts.OfActivity(activity.State, last?.Facts ?? StatusFacts.None, activity.Facts);
         V1.ActivitySummary summary = new()
         {
             Index = index,
@@ -61,6 +62,7 @@ internal static class SummaryMapper
             Code = new V1.ErrorCode { Number = (int)(last?.Code ?? ErrorCode.None) },
             Message = last?.Message ?? "",
             Note = activity.Note,
+            Facts = FactsCodec.Encode(facts with { Worker = facts.Worker ?? figures.Worker }),
             WaitedMicros = waited ? Math.Max(0, began - activity.ReadyMicros - figures.StagingMicros) : 0,
             StagingMicros = figures.StagingMicros,
             RanMicros = figures.RunMicros,
@@ -72,6 +74,10 @@ internal static class SummaryMapper
         return summary;
     }
 
+    /// <summary>Removes what may have the output of programs, which only the owner and operators may read.</summary>
+    internal static void HideMessages(V1.ActivitySummary summary) =>
+        (summary.Message, summary.Note, summary.Facts) = ("", "", null);
+
     /// <summary>
     /// One line for each different warning, the most frequent first. The leftovers of a step have one line, whatever
     /// their names, and come last with the command that fetches them.
@@ -81,8 +87,10 @@ internal static class SummaryMapper
     {
         IReadOnlyList<CampaignChange> warned = watch.WarningsOf(graph.Id);
         ILookup<bool, (ActivitySpec Activity, string Line)> lines = warned.OrderBy(change => change.Activity)
-            .SelectMany(change => change.Message.Split('\n').Select(line => (graph.Activities[change.Activity], line)))
-            .ToLookup(one => Leftovers.IsWarning(one.line));
+            .SelectMany(change => change.Message.Split('\n').Index(), (change, line) => (change, line))
+            .ToLookup(
+                one => one.line.Index == one.change.Facts.LeftoverLine,
+                one => (graph.Activities[one.change.Activity], one.line.Item));
         IEnumerable<(ActivitySpec Activity, string Line)>[][] kinds =
         [
             [.. lines[false].GroupBy(one => one.Line)],
@@ -91,7 +99,7 @@ internal static class SummaryMapper
         string[] listed =
         [
             .. kinds.SelectMany(Describe),
-            .. warned.Where(change => Leftovers.AreKept(change.Message)).Take(1)
+            .. warned.Where(change => change.Facts.AreLeftoversKept).Take(1)
                 .Select(_ => Leftovers.FetchLine(graph.Id.Text)),
         ];
         return (listed, kinds.Sum(groups => Math.Max(0, groups.Length - MaxWarnings)));
@@ -103,8 +111,14 @@ internal static class SummaryMapper
                     + Printable.Of(same.First().Line, MaxWarningLength));
     }
 
-    internal static V1.CampaignWait Of(Stall stall) =>
-        new() { Activity = stall.Name, Count = stall.Count, Reason = stall.Reason, Remedy = stall.Remedy };
+    internal static V1.CampaignWait Of(Stall stall) => new()
+    {
+        Activity = stall.Name,
+        Count = stall.Count,
+        Reason = stall.Reason,
+        Remedy = stall.Remedy,
+        Facts = FactsCodec.Encode(stall.Facts),
+    };
 
     internal static V1.Candidate Of(CandidateSnapshot candidate) => new()
     {

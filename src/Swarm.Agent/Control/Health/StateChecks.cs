@@ -107,12 +107,13 @@ internal static class StateChecks
         from same in owner.GroupBy(stall => stall.Cause).Take(MaxCauses)
         let first = same.Aggregate(Stall.Merge)
         let more = first.Count > 1 ? $" and {first.Count - 1} more" : ""
-        select Problem(
+        let finding = Problem(
             Work,
             owner.Key,
             $"'{Printable.Of(first.Name, 60)}' of {Printable.Of(first.CampaignName, 60)} ({first.First.Campaign})"
             + $"{more}: {Printable.Of(first.Reason, MaxLength)}",
-            Printable.Of(first.Remedy, MaxLength));
+            Printable.Of(first.Remedy, MaxLength))
+        select new V1.HealthFinding(finding) { CampaignId = first.First.Campaign.Text };
 
     private static DateTimeOffset TimeOf(long micros) =>
         DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(micros / 1_000_000, 0, uint.MaxValue));

@@ -7,7 +7,9 @@ using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
+using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.History;
@@ -50,8 +52,9 @@ internal sealed class ActivityRequestHandler(
                 (CampaignQueries campaign, int index) = Find(core.Queries, request.Campaign, request.Activity);
                 V1.ExplainReply reply = new();
                 AgentId? draining = core.IsDraining ? facts.Agent : null;
-                reply.Reasons.AddRange(core.Queries.Explain(campaign.Graph.Id, index, now, draining)
-                    .Select(reason => CampaignAccess.Has(caller, campaign) ? reason : Outage.WithoutCause(reason)));
+                IReadOnlyList<StatusNote> reasons =
+                    core.Queries.Reasons(campaign.Graph.Id, index, now, draining, CampaignAccess.Has(caller, campaign));
+                reply.Reasons.AddRange(reasons.Select(reason => reason.Text));
                 reply.Reasons.AddRange(core.Queries.Policy.Explain(campaign, index, now));
                 if (campaign.Activity(index).State.IsFinal() && CampaignAccess.Has(caller, campaign)
                     && watch.LastOf(new ActivityId(campaign.Graph.Id, index)) is { Message.Length: > 0 } last)
@@ -65,6 +68,8 @@ internal sealed class ActivityRequestHandler(
                     reply.Reasons.AddRange(DescribeQuarantined(campaign, index));
                 }
 
+                reply.Waits.AddRange(reply.Reasons.Select(
+                    (_, i) => FactsCodec.Encode(reasons.ElementAtOrDefault(i)?.Facts.Wait) ?? new V1.Wait()));
                 reply.Candidates.AddRange(
                     core.Queries.EstimateCandidates(campaign.Graph, index, campaign.Owner, facts.Agent, now)
                         .Select(SummaryMapper.Of));

@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.History;
@@ -57,11 +58,18 @@ internal static class TraceEncoder
     }
 
     /// <summary>Reports are shared, and an agent of 0.2.0 records a failure's message with its secrets.</summary>
-    internal static CampaignChange WithoutSecrets(CampaignChange change, CampaignGraph graph) =>
-        change is { Code: not ErrorCode.None, Message.Length: > 0 }
-            && graph.Activities.ElementAtOrDefault(change.Activity) is { } spec
-            ? change with { Message = ExportRedactor.Output(change.Message, spec.Environment, spec.Arguments) }
-            : change;
+    internal static CampaignChange WithoutSecrets(CampaignChange change, CampaignGraph graph)
+    {
+        if (change is not { Code: not ErrorCode.None, Message.Length: > 0 }
+            || graph.Activities.ElementAtOrDefault(change.Activity) is not { } spec)
+        {
+            return change;
+        }
+
+        return change with { Message = Redact(change.Message), Facts = change.Facts.WithTexts(Redact) };
+
+        string Redact(string text) => ExportRedactor.Output(text, spec.Environment, spec.Arguments);
+    }
 
     internal static V1.ChangeColumnPage Changes(
         IReadOnlyList<CampaignChange> changes, long[] outputBytes, bool withMessages)
@@ -91,7 +99,8 @@ internal static class TraceEncoder
             {
                 page.MessagePositions.Add(i);
                 page.Messages.Add(change.Message);
-                bytes += 8 + (MaxUtf8BytesPerChar * change.Message.Length);
+                page.Facts.Add(FactsCodec.Encode(change.Facts));
+                bytes += 16 + (MaxUtf8BytesPerChar * change.Message.Length) + page.Facts[^1].CalculateSize();
             }
 
             if (change.Figures is { } figures)

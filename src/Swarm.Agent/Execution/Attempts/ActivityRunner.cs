@@ -449,7 +449,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             if (job is null && (record is null || (record.End is null && record.Worker != order.Worker)))
             {
-                return new ActivityOutcome.Released(ErrorCode.AgentLost, state.Scope.NotFound().Message);
+                SwarmException gone = state.Scope.NotFound();
+                return new ActivityOutcome.Released(gone.Code, gone.Message) { Facts = gone.Facts };
             }
 
             Log.Adopting(_logger, order.Activity, order.Attempt);
@@ -465,7 +466,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         if (order is { Reuse: null, Worker: { } worker } && state.Lease is null && record?.End is null)
         {
-            return new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {worker}: it has left");
+            return new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {worker}: it has left")
+            {
+                Facts = new StatusFacts { Cause = StatusCause.WorkerLost, Worker = worker },
+            };
         }
 
         state.Result = await run.RunAsync(state.Interruption, state.Token);
@@ -479,9 +483,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         // The message quotes the program's last output, and goes into the log and into reports.
         return outcome is not ActivityOutcome.Failed failed ? outcome : failed with
         {
-            Message = PegasusTerms.For(
-                order.Graph, ExportRedactor.Output(failed.Message, order.Spec.Environment, order.Spec.Arguments)),
+            Message = Redact(failed.Message),
+            Facts = failed.Facts.WithTexts(Redact),
         };
+
+        string Redact(string text) =>
+            PegasusTerms.For(order.Graph, ExportRedactor.Output(text, order.Spec.Environment, order.Spec.Arguments));
     }
 
     private void SettleDetached(JobHandover handover, bool isWanted)

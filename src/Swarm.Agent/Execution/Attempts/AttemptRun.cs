@@ -5,6 +5,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Telemetry;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Attempts;
 
@@ -73,7 +74,7 @@ internal sealed class AttemptRun(
         PluginSession session, CancellationToken interruption, CancellationToken cancellationToken)
     {
         IExecutor executor = ExecutorChoice.Of(
-            attempt, session, lease, step => new ResultWait(attempt, "", interruption).RunAsync(step));
+            attempt, session, lease, step => new ResultWait(attempt, StatusNote.None, interruption).RunAsync(step));
         _run = new RunStage(attempt, session, executor);
 
         ProgramResult? ran = await _run.ReattachAsync(interruption);
@@ -138,8 +139,9 @@ internal sealed class AttemptRun(
         StagingEndedException { Outcome: ActivityOutcome.Failed failed } =>
             failed with { Figures = attempt.Meter.Figures },
         StagingEndedException ended => ended.Outcome,
-        SwarmException { Code: ErrorCode.AgentLost } lost => new ActivityOutcome.Released(lost.Code, lost.Message),
-        SwarmException known => attempt.Failed(known.Code, known.Message) with { Outage = known.Outage },
+        SwarmException { Code: ErrorCode.AgentLost } lost =>
+            new ActivityOutcome.Released(lost.Code, lost.Message) { Facts = lost.Facts },
+        SwarmException known => attempt.Failed(known.Code, known.Message, known.Facts) with { Outage = known.Outage },
         IOException disk => OutcomeOf(DiskFailure.Of(disk, attempt.Workspace.Root)),
         UnauthorizedAccessException => attempt.Failed(
             ErrorCode.TransferFailed,

@@ -52,7 +52,7 @@ internal sealed class WorkspaceRetention
             && _options.MaxKeptWorkspaces > 0
             ? failed with
             {
-                Message = $"{failed.Message}\nworkspace kept on {agent}"
+                Message = $"{failed.Message}\n{MessageLayout.Workspace}{agent}"
                     + (workspace.Order.Worker is { } worker ? $" from worker {worker}" : "")
                     + $": {workspace.WorkingDir}",
             }

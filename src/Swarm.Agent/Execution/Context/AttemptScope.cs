@@ -5,6 +5,7 @@ using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -75,7 +76,10 @@ internal sealed class AttemptScope
 
     /// <summary>The error that releases an adopted attempt whose run cannot be followed.</summary>
     internal SwarmException NotFound() =>
-        new(ErrorCode.AgentLost, $"agent '{Services.Agent}' restarted, and found no run to continue");
+        new(ErrorCode.AgentLost, $"agent '{Services.Agent}' restarted, and found no run to continue")
+        {
+            Facts = StatusFacts.Of(StatusCause.AgentRestarted),
+        };
 
     /// <summary>Releases its pins and its record, when it is over.</summary>
     internal void Release()
@@ -85,13 +89,13 @@ internal sealed class AttemptScope
     }
 
     /// <summary>Reports its state and progress to the core, with its latest checkpoint.</summary>
-    internal ValueTask ReportAsync(ActivityState state, string note) => Services.Mailbox.PostAsync(
+    internal ValueTask ReportAsync(ActivityState state, StatusNote note) => Services.Mailbox.PostAsync(
         new AgentInput.RunAdvanced(
             new RunReport(Order.Activity, Order.Attempt, state, note) { Checkpoint = Checkpointer?.Latest }),
         _canceled);
 
     /// <summary>Reports that it waits for data or software.</summary>
-    internal ValueTask ReportStagingAsync(string note) => ReportAsync(ActivityState.StagingIn, note);
+    internal ValueTask ReportStagingAsync(string note) => ReportAsync(ActivityState.StagingIn, StatusNote.Of(note));
 
     /// <summary>Creates a tracker that reports the first transfer.</summary>
     internal TransferTracker TrackTransfers() => new(() => ReportStagingAsync(""));
@@ -122,5 +126,6 @@ internal sealed class AttemptScope
         Services.Staging.Collector.RecordAsync(outputs, Workspace, Pins, cancellationToken);
 
     /// <summary>A failure, with what has been measured so far.</summary>
-    internal ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, Meter.Figures);
+    internal ActivityOutcome.Failed Failed(ErrorCode code, string message, StatusFacts? facts = null) =>
+        new(code, message, Meter.Figures) { Facts = facts ?? StatusFacts.None };
 }

@@ -101,8 +101,9 @@ internal sealed class Checkpointer(
     };
 
     /// <summary>Saves the files that the ended program left.</summary>
-    /// <returns>What became of the checkpoint, as a clause.</returns>
-    internal async Task<string> SaveLastAsync(CheckpointFiles files, ActivityOutcome outcome, bool isStopping)
+    /// <returns>Whether they were saved, and what became of the checkpoint, as a clause.</returns>
+    internal async Task<(bool IsSaved, string Text)> SaveLastAsync(
+        CheckpointFiles files, ActivityOutcome outcome, bool isStopping)
     {
         TimeSpan limit = isStopping ? s_replicationTimeoutAtStop : s_replicationTimeoutAtEnd;
         string? problem = await SaveAsync(files, fetch: null, isLast: true, limit, CancellationToken.None);
@@ -112,10 +113,11 @@ internal sealed class Checkpointer(
             && (Latest ?? order.Checkpoint) is { } last && !IsDeleted(last) && (Latest is not null || !_wasSkipped))
         {
             Latest = new SavedCheckpoint(OutputManifest.Empty, inputs);
-            return "it deleted its checkpoint, so the next attempt starts from the beginning";
+            return (false, "it deleted its checkpoint, so the next attempt starts from the beginning");
         }
 
-        return problem is null ? PegasusTerms.CheckpointSaved : $"no checkpoint was saved at its end: {problem}";
+        return problem is null
+            ? (true, "its checkpoint was saved") : (false, $"no checkpoint was saved at its end: {problem}");
     }
 
     private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;

@@ -1,4 +1,5 @@
 using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -8,9 +9,23 @@ namespace Swarm.Agent.Execution.Context;
 internal sealed record RunEnd(
     RunFigures Figures, ErrorCode Code, string Message, string ProcessWarning, IReadOnlyList<string> InputWarnings)
 {
-    internal static RunEnd Read(BinaryReader reader) => new(
-        RunRecord.ReadFigures(reader), (ErrorCode)reader.ReadInt32(), reader.ReadString(), reader.ReadString(),
-        reader.ReadTexts());
+    /// <summary>The facts of a failure.</summary>
+    internal StatusFacts Facts { get; init; } = StatusFacts.None;
+
+    internal static RunEnd Read(BinaryReader reader)
+    {
+        RunEnd end = new(
+            RunRecord.ReadFigures(reader), (ErrorCode)reader.ReadInt32(), reader.ReadString(), reader.ReadString(),
+            reader.ReadTexts());
+
+        // The section of an agent of 0.4.0 ends here.
+        return end with
+        {
+            Facts = reader.BaseStream.Position == reader.BaseStream.Length
+                ? OlderTexts.OfMessage(end.Code, end.Message) with { IsRead = false }
+                : FactsSnapshot.Load(reader.ReadBytes(reader.ReadInt32())),
+        };
+    }
 
     internal void Write(BinaryWriter writer)
     {
@@ -19,5 +34,8 @@ internal sealed record RunEnd(
         writer.Write(Message);
         writer.Write(ProcessWarning);
         writer.WriteTexts(InputWarnings);
+        ReadOnlySpan<byte> facts = FactsSnapshot.Save(Facts).Span;
+        writer.Write(facts.Length);
+        writer.Write(facts);
     }
 }

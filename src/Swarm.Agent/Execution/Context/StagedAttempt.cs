@@ -2,6 +2,7 @@ using System.Text;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Context;
@@ -20,7 +21,7 @@ internal sealed record StagedAttempt(
     internal StagedInput? PulledImage { get; init; }
 
     /// <summary>Says whether it continues from a checkpoint or with finished jobs; empty if there were none.</summary>
-    internal string StartNote { get; init; } = "";
+    internal StatusNote StartNote { get; init; } = StatusNote.None;
 
     /// <summary>The same, reusable only by attempts whose keys were narrowed by the same text.</summary>
     internal StagedAttempt NarrowReuse(string condition) => ReuseKey is not { } key ? this

@@ -115,7 +115,8 @@ internal static class Activation
         EnvironmentTools.Require(
             result,
             modules.Length > 0 ? DescribeFailure(modules, result.ErrorTail)
-                : "its conda environment cannot be activated; check the activation scripts of its packages");
+                : "its conda environment cannot be activated; check the activation scripts of its packages",
+            cause: modules.Length > 0 ? StatusCause.MissingModule : StatusCause.None);
         Dictionary<string, string> before = RunEnvironment.Read(runner.Options, []);
         if (path is not null)
         {
@@ -136,7 +137,7 @@ internal static class Activation
         return changed;
     }
 
-    // Both module systems quote the names that they cannot load. The analysis recognizes the first words.
+    // Both module systems quote the names that they cannot load.
     private static string DescribeFailure(string[] modules, string said)
     {
         string[] quoted = [.. modules.Intersect(said.Split('"', '\''), StringComparer.Ordinal)];

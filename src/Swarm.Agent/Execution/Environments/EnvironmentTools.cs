@@ -103,8 +103,10 @@ internal static partial class EnvironmentTools
     /// <param name="result">How the tool ended.</param>
     /// <param name="what">What has failed, with the remedy. The tool's output follows it.</param>
     /// <param name="outage">The outage that its output shows, if any.</param>
+    /// <param name="cause">The cause of a failure, if it has one of its own.</param>
     /// <exception cref="SwarmException">The tool has failed.</exception>
-    internal static void Require(ProcessResult result, string what, Outage? outage = null)
+    internal static void Require(
+        ProcessResult result, string what, Outage? outage = null, StatusCause cause = StatusCause.None)
     {
         if (result is { End: ProcessEnd.Exited, ExitCode: 0 })
         {
@@ -121,6 +123,7 @@ internal static partial class EnvironmentTools
             string.Join('\n', [what, .. lines.Select(line => Printable.Of(line, MaxLineLength))]))
         {
             Outage = outage,
+            Facts = StatusFacts.Of(cause),
         };
     }
 

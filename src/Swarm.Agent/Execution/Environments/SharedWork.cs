@@ -34,7 +34,10 @@ internal sealed class SharedWork<TKey, TValue>(int capacity) : IDisposable
         {
             if (_failures.TryGetValue(key, out (long Number, SwarmException Error) last) && last.Number > failedBefore)
             {
-                throw new SwarmException(last.Error.Code, last.Error.Message) { Outage = last.Error.Outage };
+                throw new SwarmException(last.Error.Code, last.Error.Message, last.Error)
+                {
+                    Outage = last.Error.Outage,
+                };
             }
 
             return _values.TryGetValue(key, out value) && isValid(value) ? value : await MakeAsync(key, make);

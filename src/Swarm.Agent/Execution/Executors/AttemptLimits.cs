@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
+using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Executors;
 
@@ -35,10 +36,10 @@ internal static class AttemptLimits
     }
 
     /// <summary>The message of a failure, with the limit that the attempt ran out of and its peak.</summary>
-    internal static string Explain(ActivitySpec spec, ErrorCode code, string message, ProgramUsage usage)
+    internal static string Explain(ActivitySpec spec, PluginOutcome outcome, ProgramUsage usage)
     {
         List<FormattableString> facts = [];
-        if (code == ErrorCode.OutOfMemory)
+        if (outcome.Code == ErrorCode.OutOfMemory)
         {
             if (spec.Resources.MemoryBytes > 0)
             {
@@ -50,14 +51,13 @@ internal static class AttemptLimits
                 facts.Add($"peak {usage.PeakMemoryBytes / Mebibyte:0.#} MiB");
             }
         }
-        else if (code == ErrorCode.TimedOut && !message.Contains("its limit of", StringComparison.Ordinal)
-            && (WalltimeOf(spec) ?? spec.TimeLimit) is { } limit)
+        else if (outcome.Facts.Cause == StatusCause.WallTimeEnded && (WalltimeOf(spec) ?? spec.TimeLimit) is { } limit)
         {
             facts.Add($"limit {limit.TotalSeconds} s");
         }
 
-        return facts.Count == 0 ? message : FailureMessage.AfterCause(
-            message, $" ({string.Join(", ", facts.Select(FormattableString.Invariant))})");
+        return facts.Count == 0 ? outcome.Message : FailureMessage.AfterCause(
+            outcome.Message, $" ({string.Join(", ", facts.Select(FormattableString.Invariant))})");
     }
 
     private static TimeSpan? WalltimeOf(ActivitySpec spec) => TimeSpan.TryParseExact(

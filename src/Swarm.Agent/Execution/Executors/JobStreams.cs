@@ -7,6 +7,7 @@ using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Primitives;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
+using Swarm.Plugins.Shell;
 
 namespace Swarm.Agent.Execution.Executors;
 
@@ -33,13 +34,21 @@ internal static class JobStreams
             string[] lines = error is null ? []
                 : ProgramStreams.TailOf(error).Split('\n', StringSplitOptions.RemoveEmptyEntries);
             string tail = string.Join('\n', lines.TakeLast(MaxLines).Select(line => Printable.Of(line, MaxLineLength)));
-            return tail.Length == 0 ? outcome : outcome with { Message = $"{outcome.Message}\nstderr ends:\n{tail}" };
+            return tail.Length == 0 ? outcome : outcome with
+            {
+                Message = $"{outcome.Message}\nstderr ends:\n{tail}",
+                Facts = outcome.Facts.WithOutput(tail),
+            };
         }
 
         string? why = spec.FailurePatterns.Count == 0 ? null
             : Search("stderr", spec.StandardError, workspace.ErrorLog)
                 ?? Search("stdout", spec.StandardOutput, workspace.OutputLog);
-        return why is null ? outcome : outcome with { Code = ErrorCode.ExitCode, Message = $"exit code 0, but {why}" };
+        return why is null ? outcome : ProcessOutcome.DescribeMatch(why) with
+        {
+            Usage = outcome.Usage,
+            Ran = outcome.Ran,
+        };
 
         string? Search(string stream, string? name, string log)
         {

@@ -2,6 +2,7 @@ using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Staging.Outputs;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Executors;
@@ -21,7 +22,7 @@ internal sealed class PluginSession
         _attempt = attempt;
         Plugin = plugin;
         _progress = new RunProgress(
-            (state, note) => ReportAsync(state, Secrets.Mask(note)),
+            (state, note) => ReportAsync(state, note with { Text = Secrets.Mask(note.Text) }),
             plugin.WaitsElsewhere,
             attempt.Services.Time,
             canceled);
@@ -42,7 +43,7 @@ internal sealed class PluginSession
     internal bool IsInOvertime => _progress.IsInOvertime || _programs is { IsInOvertime: true };
 
     /// <summary>Reports the run. The log revokes one that is reported as running long after its time limit.</summary>
-    internal ValueTask ReportAsync(ActivityState state, string note) =>
+    internal ValueTask ReportAsync(ActivityState state, StatusNote note) =>
         _attempt.ReportAsync(IsInOvertime ? ActivityState.StagingIn : state, note);
 
     internal PluginRequest RequestFor(StagedAttempt staged, IAttemptPrograms programs)
@@ -61,20 +62,23 @@ internal sealed class PluginSession
         (Secrets, _programs) = (staged.Secrets, programs);
         if (await programs.EncloseAsync(staged.Inputs.Locations, cancellationToken) is { } refusal)
         {
-            throw new SwarmException(refusal.Code, refusal.Message);
+            throw ErrorOf(refusal);
         }
 
         PluginRequest request = RequestFor(staged, programs);
         if (!_attempt.Order.IsAdopted
             && await PluginCall.PrepareAsync(Plugin, request.Context, cancellationToken) is { IsDone: false } refused)
         {
-            throw new SwarmException(refused.Code, Secrets.Mask(refused.Message));
+            throw ErrorOf(refused);
         }
 
         await ReportAsync(state, staged.StartNote);
         _attempt.Recorder.Begin(staged);
         _progress.Restart(_attempt.Elapsed);
         return request;
+
+        SwarmException ErrorOf(PluginOutcome outcome) =>
+            new(outcome.Code, Secrets.Mask(outcome.Message)) { Facts = outcome.Facts.WithTexts(Secrets.Mask) };
     }
 
     /// <summary>Calls the plugin, and meanwhile saves checkpoints and hashes outputs.</summary>
@@ -106,7 +110,10 @@ internal sealed class PluginSession
         {
             _attempt.Recorder.End(staged, new RunEnd(
                 _attempt.Meter.Figures, failed?.Code ?? ErrorCode.None, failed?.Message ?? result.PluginWarning,
-                result.ProcessWarning, result.Staged.Inputs.Warnings));
+                result.ProcessWarning, result.Staged.Inputs.Warnings)
+            {
+                Facts = failed?.Facts ?? StatusFacts.None,
+            });
         }
 
         return result with { Hashed = _growing };
@@ -118,7 +125,7 @@ internal sealed class PluginSession
         (Secrets, HasStarted, _attempt.Handover.IsDone) = (staged.Secrets, true, true);
         return end.Code == ErrorCode.None
             ? new ProgramResult(staged, null) { PluginWarning = end.Message, ProcessWarning = end.ProcessWarning }
-            : new ProgramResult(staged, _attempt.Failed(end.Code, end.Message));
+            : new ProgramResult(staged, _attempt.Failed(end.Code, end.Message, end.Facts));
     }
 
     /// <inheritdoc cref="ProgramKeys.ExcludeWait"/>

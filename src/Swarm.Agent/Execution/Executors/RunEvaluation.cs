@@ -71,16 +71,21 @@ internal static class RunEvaluation
             // The program's own failure is the one to report, and only the agent's user can open its workspace.
         }
 
-        return outcome with { Message = secrets.Mask(outcome.Message), Warning = secrets.Mask(outcome.Warning) };
+        return outcome with
+        {
+            Message = secrets.Mask(outcome.Message),
+            Warning = secrets.Mask(outcome.Warning),
+            Facts = outcome.Facts.WithTexts(secrets.Mask),
+        };
     }
 
     private static ActivityOutcome.Failed FailureOf(AttemptScope attempt, PluginOutcome outcome)
     {
         string message = AttemptLimits.Explain(
-            AttemptLimits.ForJob(attempt.Order), outcome.Code, outcome.Message, attempt.Meter.Figures.Usage);
+            AttemptLimits.ForJob(attempt.Order), outcome, attempt.Meter.Figures.Usage);
         if (!IsDiskFull(outcome, attempt.Workspace))
         {
-            return attempt.Failed(outcome.Code, message);
+            return attempt.Failed(outcome.Code, message, outcome.Facts);
         }
 
         Outage outage = DiskFailure.OutageOf(attempt.Workspace.Root);
@@ -90,12 +95,12 @@ internal static class RunEvaluation
         }
 
         message = $"the disk is full, or the program said so: {message}";
-        return attempt.Failed(ErrorCode.DiskFull, message) with { Outage = outage };
+        return attempt.Failed(ErrorCode.DiskFull, message, outcome.Facts) with { Outage = outage };
     }
 
     // A full disk is not the program's fault, and may not recur on another agent. If space has been freed since, only
     // the program's error output shows it.
     private static bool IsDiskFull(PluginOutcome outcome, Workspace workspace) =>
         outcome.Code is ErrorCode.ExitCode or ErrorCode.Signal && workspace.IsCreated
-        && (DiskFailure.IsNearlyFull(workspace.Root) || DiskFailure.IsMentionedIn(outcome.Message));
+        && (DiskFailure.IsNearlyFull(workspace.Root) || DiskFailure.IsMentionedIn(outcome.Facts.Output));
 }

@@ -17,15 +17,23 @@ internal sealed class WorkerExecutor(
 
     private bool _isRunning = attempt.Order.IsAdopted;
     private bool _isInterrupted;
-    private string _note = "";
+    private StatusNote _note = StatusNote.None;
     private DateTimeOffset? _awaitedUntil;
 
     public long? SavedAt => attempt.Checkpointer?.SavedAt;
 
     public bool HasFinalFiles => worker.IsFinished;
 
-    public SwarmException? Fault =>
-        worker.Fault is { } fault ? new SwarmException(fault.Code, $"worker {Name}: {fault.Message}", fault) : null;
+    public SwarmException? Fault => worker.Fault is not { } fault ? null
+        : new SwarmException(fault.Code, $"worker {Name}: {fault.Message}", fault)
+        {
+            Facts = fault.Facts with
+            {
+                Worker = Name,
+                Cause = fault is { Code: ErrorCode.JobLost, Facts.Cause: StatusCause.None }
+                    ? StatusCause.WorkerLost : fault.Facts.Cause,
+            },
+        };
 
     private AttemptServices Services => attempt.Services;
 
@@ -56,7 +64,8 @@ internal sealed class WorkerExecutor(
     {
         attempt.Meter.SetWorker(Name);
         attempt.SetPlace(worker.Place);
-        _note = $"worker {Name}{(staged.StartNote.Length > 0 ? ", " : "")}{staged.StartNote}";
+        string restored = staged.StartNote.Text;
+        _note = new($"worker {Name}{(restored.Length > 0 ? ", " : "")}{restored}", new StatusFacts { Worker = Name });
         await using IAttemptPrograms programs = worker.Open(setup, this);
         PluginRequest request = await session.PrepareAsync(
             staged with { StartNote = _note }, programs, ActivityState.Running, cancellationToken);
@@ -97,10 +106,18 @@ internal sealed class WorkerExecutor(
         return null;
     }
 
-    private ValueTask ReportAsync() => session.ReportAsync(
-        _isRunning ? ActivityState.Running : ActivityState.StagingIn,
-        _awaitedUntil is not { } end ? _note : LeaseNote.Of(
-            end.ToUnixTimeMilliseconds() * 1000, worker.IsSuspended ? _note + WorkerNames.InSuspendedJob : _note));
+    private ValueTask ReportAsync()
+    {
+        StatusNote note = _note;
+        if (_awaitedUntil is { } end)
+        {
+            note = !worker.IsSuspended ? note
+                : new($"{note.Text}, whose job is suspended", note.Facts with { Cause = StatusCause.WorkerSuspended });
+            note = LeaseNote.Of(Name, end.ToUnixTimeMilliseconds() * 1000, note);
+        }
+
+        return session.ReportAsync(_isRunning ? ActivityState.Running : ActivityState.StagingIn, note);
+    }
 
     // No other report need follow when the time limit passes.
     private async Task ReportOvertimeAsync(Task call)

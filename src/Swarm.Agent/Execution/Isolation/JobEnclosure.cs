@@ -68,7 +68,9 @@ internal static class JobEnclosure
         return outcome with
         {
             Code = code,
-            Message = outcome.Message.Replace($"exit code {Failed}", why, StringComparison.Ordinal),
+            Message = outcome.Facts is { ExitCode: Failed, IsOfPart: false, Output: var output }
+                ? why + (output.Length > 0 ? $"; stderr ends:\n{output}" : "") : $"{why}; {outcome.Message}",
+            Facts = StatusFacts.None.WithOutput(why).WithOutput(outcome.Facts.Output),
         };
     }
 

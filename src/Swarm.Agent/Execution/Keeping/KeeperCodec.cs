@@ -114,7 +114,9 @@ internal static class KeeperCodec
         }
 
         writer.Write((int)result!.End);
-        writer.Write(result.ExitCode);
+
+        // A program that did not start has no exit code, so that field has its cause. Keepers of 0.4.0 write 0.
+        writer.Write(result.End == ProcessEnd.NotStarted ? (int)result.Cause : result.ExitCode);
         writer.Write(result.OutputTail);
         writer.Write(result.ErrorTail);
         writer.WriteUsage(result.Usage);
@@ -134,8 +136,11 @@ internal static class KeeperCodec
                 ? new IOException(message, reader.ReadInt32()) : new SwarmException(code, message);
         }
 
-        return new((ProcessEnd)reader.ReadInt32(), reader.ReadInt32(), reader.ReadString(), reader.ReadString())
+        (ProcessEnd end, int number) = ((ProcessEnd)reader.ReadInt32(), reader.ReadInt32());
+        (string output, string error) = (reader.ReadString(), reader.ReadString());
+        return new(end, end == ProcessEnd.NotStarted ? 0 : number, output, error)
         {
+            Cause = end == ProcessEnd.NotStarted ? OlderTexts.CauseOr(number, ErrorCode.CannotStart, error) : default,
             Usage = reader.ReadUsage(),
             IsOutputCut = reader.ReadBoolean(),
             FailureMatch = reader.ReadOptional(),

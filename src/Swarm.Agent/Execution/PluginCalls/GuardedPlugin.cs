@@ -41,8 +41,10 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     /// <inheritdoc/>
     public bool ProgramsTalk => Read(() => _plugin.ProgramsTalk, false);
 
-    /// <summary>Whether it is Swarm's own code, which may be executed again to adopt its programs.</summary>
-    internal bool IsReplayable => _plugin.GetType().Assembly == typeof(IActivityPlugin).Assembly;
+    /// <summary>Whether it may be executed again to adopt its programs, which only Swarm's own code may.</summary>
+    internal bool IsReplayable => IsBuiltIn;
+
+    private bool IsBuiltIn => _plugin.GetType().Assembly == typeof(IActivityPlugin).Assembly;
 
     /// <summary>The agent's clock.</summary>
     protected TimeProvider Time { get; private set; } = TimeProvider.System;
@@ -198,10 +200,13 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
         try
         {
             PluginOutcome? outcome = await call();
-            return outcome is null
-                || (outcome is { Message: not null, Usage: not null, Warning: not null }
-                    && Enum.IsDefined(outcome.Code))
-                ? outcome : throw new InvalidOperationException("it returned an invalid outcome");
+            if (outcome is { Message: null } or { Usage: null } or { Warning: null }
+                || !Enum.IsDefined(outcome?.Code ?? ErrorCode.None))
+            {
+                throw new InvalidOperationException("it returned an invalid outcome");
+            }
+
+            return !IsBuiltIn && outcome?.Facts == StatusFacts.None ? outcome.AsRead() : outcome;
         }
         catch (IOException full) when (DiskFailure.IsFull(full))
         {

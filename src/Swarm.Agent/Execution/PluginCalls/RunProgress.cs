@@ -1,3 +1,4 @@
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 
@@ -8,8 +9,10 @@ namespace Swarm.Agent.Execution.PluginCalls;
 /// with the latest.
 /// </summary>
 internal sealed class RunProgress(
-    Func<ActivityState, string, ValueTask> send, bool isWaiting, TimeProvider time, CancellationToken cancellationToken)
-    : IProgress<ActivityProgress>
+    Func<ActivityState, StatusNote, ValueTask> send,
+    bool isWaiting,
+    TimeProvider time,
+    CancellationToken cancellationToken) : IProgress<ActivityProgress>
 {
     private const int MaxLength = 200;
 
@@ -18,8 +21,8 @@ internal sealed class RunProgress(
     private readonly Lock _gate = new();
     private CancellationTokenSource? _ending;
     private Task _sending = Task.CompletedTask;
-    private (bool IsWaiting, string Line) _latest = (isWaiting, "");
-    private (bool IsWaiting, string Line) _sent = (isWaiting, "");
+    private (bool IsWaiting, StatusNote Note) _latest = (isWaiting, StatusNote.None);
+    private (bool IsWaiting, StatusNote Note) _sent = (isWaiting, StatusNote.None);
     private Action? _onStarted;
     private bool _isOver;
     private bool _mustRepeat;
@@ -76,7 +79,7 @@ internal sealed class RunProgress(
             }
 
             // A running attempt never goes back to waiting.
-            _latest = (_latest.IsWaiting && value.IsWaiting, line);
+            _latest = (_latest.IsWaiting && value.IsWaiting, new StatusNote(line, StatusFacts.Of(value.Wait)));
             StartSending();
         }
     }
@@ -142,7 +145,7 @@ internal sealed class RunProgress(
         await Task.Yield();
         while (true)
         {
-            (bool IsWaiting, string Line) next;
+            (bool IsWaiting, StatusNote Note) next;
             lock (_gate)
             {
                 if (_latest == _sent && !_mustRepeat)
@@ -155,7 +158,7 @@ internal sealed class RunProgress(
                 next = _sent = _latest;
             }
 
-            await send(next.IsWaiting ? ActivityState.StagingIn : ActivityState.Running, next.Line);
+            await send(next.IsWaiting ? ActivityState.StagingIn : ActivityState.Running, next.Note);
             await Task.Delay(s_minInterval, time, token);
         }
     }

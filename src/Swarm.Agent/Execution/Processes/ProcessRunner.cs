@@ -159,7 +159,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         }
     }
 
-    private static ProcessResult NotStarted(string why) => new(ProcessEnd.NotStarted, 0, "", why);
+    private static ProcessResult NotStarted((StatusCause Cause, string Text) why) =>
+        new(ProcessEnd.NotStarted, 0, "", why.Text) { Cause = why.Cause };
 
     private ProcessResult Result(ProgramExit exit, bool inTime, ChildProcess child, Confinement confinement)
     {

@@ -5,6 +5,7 @@ using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Stages;
 
@@ -56,7 +57,7 @@ internal sealed class CollectStage(AttemptScope attempt)
         ProgramResult ran, string? changedInput, CancellationToken cancellationToken)
     {
         long start = attempt.Meter.Start();
-        ResultWait wait = new(attempt, "", cancellationToken);
+        ResultWait wait = new(attempt, StatusNote.None, cancellationToken);
         string linkWarning = "";
         if (EngineProjects.IsProject(attempt.Spec))
         {
@@ -84,9 +85,12 @@ internal sealed class CollectStage(AttemptScope attempt)
         string[] warnings =
         [
             ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings,
-            linkWarning, LeftoverKeeper.Keep(attempt, ran.Staged, files),
+            linkWarning,
         ];
-        return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
+        return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start)
+        {
+            Leftovers = LeftoverKeeper.Keep(attempt, ran.Staged, files),
+        };
     }
 
     private async ValueTask<StoredOutputs> StoreAsync(

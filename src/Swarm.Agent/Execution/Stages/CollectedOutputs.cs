@@ -14,4 +14,8 @@ internal sealed record CollectedOutputs(
     Digest? ReuseKey,
     Provenance? Provenance,
     IReadOnlyList<string> Warnings,
-    long Started);
+    long Started)
+{
+    /// <summary>The warning about the files that are not outputs, which may be empty, and whether they stay.</summary>
+    internal (string Warning, bool AreKept) Leftovers { get; init; } = ("", false);
+}

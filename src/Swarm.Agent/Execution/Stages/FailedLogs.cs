@@ -17,7 +17,7 @@ internal static class FailedLogs
     internal static ActivityOutcome.Failed Keep(
         ActivityOutcome.Failed failed, Workspace workspace, AttemptSecrets secrets, long maxLogBytes)
     {
-        (DateTime Written, string Text) quote = (DateTime.MinValue, "");
+        (DateTime Written, string Title, string Lines) quote = (DateTime.MinValue, "", "");
         foreach (string name in StepLogs.NamesOf(workspace.Order.Spec))
         {
             try
@@ -31,7 +31,7 @@ internal static class FailedLogs
                 byte[] log = EndOf(file, secrets, (int)Math.Min(MaxBytes, maxLogBytes));
                 if (LastLines(log) is { Length: > 0 } lines && File.GetLastWriteTimeUtc(file) >= quote.Written)
                 {
-                    quote = (File.GetLastWriteTimeUtc(file), $"\n{Printable.Of(name, 60)} ends:\n{lines}");
+                    quote = (File.GetLastWriteTimeUtc(file), $"\n{Printable.Of(name, 60)} ends:\n", lines);
                 }
 
                 Directory.CreateDirectory(Path.GetDirectoryName(workspace.ErrorLog)!);
@@ -43,7 +43,11 @@ internal static class FailedLogs
             }
         }
 
-        return failed with { Message = failed.Message + quote.Text };
+        return failed with
+        {
+            Message = failed.Message + quote.Title + quote.Lines,
+            Facts = failed.Facts.WithOutput(quote.Lines),
+        };
     }
 
     private static byte[] EndOf(SafeFileHandle file, AttemptSecrets secrets, int maxBytes)

@@ -8,6 +8,7 @@ using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Stages;
@@ -46,7 +47,7 @@ internal sealed class InputStage(
         attempt.BeginCheckpoints(digests);
         string note = attempt.Checkpointer is { } checkpointer
             ? await RestoreAsync(checkpointer, cancellationToken) : EarlierJobs.TakeOver(attempt, staged.Inputs);
-        return staged with { Digests = digests, StartNote = note };
+        return staged with { Digests = digests, StartNote = StatusNote.Of(note) };
     }
 
     private async ValueTask<StagedAttempt> AddInputsAsync(StagedAttempt staged, CancellationToken cancellationToken)
@@ -72,7 +73,7 @@ internal sealed class InputStage(
             if (ended is { Outcome: ActivityOutcome.Failed here, FinalCode: { } final }
                 && !await Services.HasUntriedAgent(attempt.Order.Activity, cancellationToken))
             {
-                throw new SwarmException(final, here.Message);
+                throw new SwarmException(final, here.Message) { Facts = here.Facts };
             }
 
             throw;

@@ -10,13 +10,25 @@ namespace Swarm.Agent.Execution.Stages;
 /// <summary>Keeps the <see cref="Leftovers"/> of an attempt, and words its warning. This never fails.</summary>
 internal static class LeftoverKeeper
 {
-    /// <returns>The warning; empty if nothing was left.</returns>
-    internal static string Keep(AttemptScope attempt, StagedAttempt staged, IReadOnlyList<OutputFile> outputs)
+    /// <summary>A success with the warning of <see cref="Keep"/> as its last line.</summary>
+    internal static ActivityOutcome.Succeeded AddTo(
+        ActivityOutcome.Succeeded succeeded, (string Warning, bool AreKept) leftovers)
+    {
+        ActivityOutcome.Succeeded warned = succeeded.WithWarning(leftovers.Warning);
+        return leftovers.Warning.Length == 0 ? succeeded : warned with
+        {
+            Facts = new() { LeftoverLine = warned.Warning.AsSpan().Count('\n'), AreLeftoversKept = leftovers.AreKept },
+        };
+    }
+
+    /// <returns>The warning, which is empty if nothing was left, and whether the files can be fetched.</returns>
+    internal static (string Warning, bool AreKept) Keep(
+        AttemptScope attempt, StagedAttempt staged, IReadOnlyList<OutputFile> outputs)
     {
         (Workspace workspace, ActivitySpec spec) = (attempt.Workspace, attempt.Spec);
         if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec) || !Leftovers.MatterFor(spec))
         {
-            return "";
+            return ("", false);
         }
 
         LeftoverFinder finder = new(workspace);
@@ -38,8 +50,9 @@ internal static class LeftoverKeeper
             // The warning says that they were not kept.
         }
 
-        return files.Count + dropped.Length == 0 ? "" : Leftovers.WarningOf(
-            spec, Shown(files.Select(file => file.Name).Order(StringComparer.Ordinal)), Shown(dropped), isKept);
+        string[] kept = Shown(files.Select(file => file.Name).Order(StringComparer.Ordinal));
+        return kept.Length + dropped.Length == 0
+            ? ("", false) : (Leftovers.WarningOf(spec, kept, Shown(dropped), isKept), isKept);
 
         string[] Shown(IEnumerable<string> names) =>
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];

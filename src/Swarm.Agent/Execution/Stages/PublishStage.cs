@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Stages;
 
@@ -39,8 +40,9 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
 
         attempt.Meter.AddKeeping(outputs.Started);
-        ActivityOutcome.Succeeded succeeded = outputs.Warnings.Append(CheckOutputFolder(outputs.Files)).Aggregate(
+        ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
             new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
+        succeeded = LeftoverKeeper.AddTo(succeeded, outputs.Leftovers).WithWarning(CheckOutputFolder(outputs.Files));
         return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
     }
 
@@ -88,7 +90,7 @@ internal sealed class PublishStage(AttemptScope attempt)
             publication?.Withdraw();
 
             // A reuse check that fails makes the activity run, which reports the failure if it persists.
-            return new AttemptResult(new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures));
+            return new AttemptResult(FailureOf(failure, succeeded));
         }
     }
 
@@ -145,15 +147,15 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
         catch (SwarmException failure)
         {
-            return new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures)
-            {
-                Outage = failure.Outage,
-            };
+            return FailureOf(failure, succeeded) with { Outage = failure.Outage };
         }
     }
 
+    private static ActivityOutcome.Failed FailureOf(SwarmException failure, ActivityOutcome.Succeeded run) =>
+        new(failure.Code, failure.Message, run.Figures) { Facts = failure.Facts };
+
     private ResultWait WaitOf(OutputManifest manifest, CancellationToken cancellationToken) =>
-        new(attempt, HasDestinations ? DestinationGuard.NoteOf(manifest) : "", cancellationToken);
+        new(attempt, HasDestinations ? DestinationGuard.NoteOf(manifest) : StatusNote.None, cancellationToken);
 
     // The agent creates that folder, so it is never a missing output.
     private string CheckOutputFolder(IReadOnlyList<OutputFile> files) =>

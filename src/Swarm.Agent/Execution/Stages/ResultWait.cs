@@ -1,6 +1,7 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Stages;
 
@@ -8,8 +9,8 @@ namespace Swarm.Agent.Execution.Stages;
 /// Repeats a step of storing, uploading or publishing a result while a disk is full or a server is down. The result
 /// stays in its attempt, which gives up its cores.
 /// </summary>
-/// <param name="claim">The announcement of its outputs, which its notes must keep; empty for none.</param>
-internal sealed class ResultWait(AttemptScope attempt, string claim, CancellationToken cancellationToken)
+/// <param name="claim">The announcement of its outputs, whose facts its notes must keep.</param>
+internal sealed class ResultWait(AttemptScope attempt, StatusNote claim, CancellationToken cancellationToken)
 {
     private static readonly TimeSpan s_beforeMoving = TimeSpan.FromMinutes(1);
 
@@ -35,11 +36,13 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
 
         if (_outage is not null)
         {
-            await attempt.ReportStagingAsync(claim);
+            await ReportAsync(claim);
             attempt.Recorder.SetWait(null, default);
             _outage = null;
         }
     }
+
+    private ValueTask ReportAsync(StatusNote note) => attempt.ReportAsync(ActivityState.StagingIn, note);
 
     // A reuse check has computed nothing, so it waits in the log like an activity that lacks an input.
     private bool CanAwait(SwarmException failure) => Services.Staging.HasWaits && attempt.Order.Reuse is null
@@ -54,7 +57,7 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
             {
                 await running.WaitAsync(s_longTry, Services.Time, CancellationToken.None)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await Task.WhenAll(running, running.IsCompleted ? running : attempt.ReportStagingAsync(claim).AsTask());
+                await Task.WhenAll(running, running.IsCompleted ? running : ReportAsync(claim).AsTask());
                 Services.Staging.Waiting.OnPassed(_outage.Subject);
             }
             else if (attempt.Meter.Figures.RunMicros > s_beforeFlush.TotalMicroseconds)
@@ -96,7 +99,10 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
         if (now - since >= limit)
         {
             throw mayMove ? new SwarmException(failure.Code, failure.Message, failure)
-                : new SwarmException(ErrorCode.WaitExpired, outage.Expiry(limit, failure.Message), failure);
+                : new SwarmException(ErrorCode.WaitExpired, outage.Expiry(limit, failure.Message), failure)
+                {
+                    Facts = StatusFacts.Of(outage.WaitUntil(0)),
+                };
         }
 
         // The first reason stays, because each change of the note is a log entry.
@@ -113,7 +119,8 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
             Services.Fabric.Store.Shared.RemoveUnused(TimeSpan.Zero);
         }
 
-        await attempt.ReportStagingAsync(outage.Note(since + limit, _why) + (claim.Length > 0 ? $"; {claim}" : ""));
+        StatusFacts facts = claim.Facts with { Wait = outage.WaitUntil(since + limit) };
+        await ReportAsync(new StatusNote(outage.Note(since + limit, _why), facts));
         await attempt.Recorder.FlushAsync(cancellationToken);
         await Services.Staging.Waiting.WaitAsync(
             outage.Subject, Outage.PauseAfter(now - since), since + limit - now, cancellationToken);

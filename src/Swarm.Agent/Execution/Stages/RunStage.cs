@@ -35,7 +35,8 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         {
             string message = session.Secrets.Mask(fault.Message);
             return fault.Code == ErrorCode.JobLost
-                ? new ActivityOutcome.Released(fault.Code, message) : attempt.Failed(fault.Code, message);
+                ? new ActivityOutcome.Released(fault.Code, message) { Facts = fault.Facts }
+                : attempt.Failed(fault.Code, message, fault.Facts);
         }
 
         return !session.HasStarted ? failed
@@ -54,7 +55,9 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         }
 
         CheckpointFiles files = attempt.CheckpointFilesIn(attempt.Workspace, attempt.Watch);
-        string note = "; " + await attempt.Checkpointer.SaveLastAsync(files, outcome, isStopping);
+        (bool isSaved, string text) = await attempt.Checkpointer.SaveLastAsync(files, outcome, isStopping);
+        string note = $"; {text}";
+        outcome = outcome with { Facts = outcome.Facts with { HasSavedCheckpoint = isSaved } };
         return outcome switch
         {
             ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, note) },

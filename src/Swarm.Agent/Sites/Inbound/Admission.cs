@@ -30,7 +30,7 @@ internal sealed class Admission(
     CampaignId id,
     SemaphoreSlim turn,
     Func<long, long, bool> reserve,
-    Action<string> note)
+    Action<string, Wait?> note)
 {
     private static readonly TimeSpan s_recheck = TimeSpan.FromSeconds(1);
 
@@ -64,7 +64,7 @@ internal sealed class Admission(
                 return;
             }
 
-            note(delay);
+            note(delay, new Wait(WaitKind.SiteQuota));
             await Signal.WaitAsync([changed], s_recheck, context.Time, cancellationToken);
         }
     }
@@ -157,13 +157,13 @@ internal sealed class Admission(
                 break;
             }
 
-            note($"the quota of {limit >> 20} MiB for inputs is in use");
+            note($"the quota of {limit >> 20} MiB for inputs is in use", new Wait(WaitKind.SiteQuota));
             await Signal.WaitAsync([changed], s_recheck, context.Time, cancellationToken);
         }
 
         if (sent.Any(file => !context.Importer.Has(reader.Link, file.Digest)))
         {
-            note("its inputs are being transferred");
+            note("its inputs are being transferred", null);
             await context.Importer.ImportAsync(reader, id.Text, sent, id.Text, cancellationToken);
         }
     }

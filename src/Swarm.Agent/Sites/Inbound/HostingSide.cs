@@ -143,6 +143,7 @@ internal sealed class HostingSide(
             IsRunning = activity.State == ActivityState.Running,
             Note = !activity.State.IsOpen() ? $"it is {(activity.Note.Length > 0 ? activity.Note : "queued")}"
                 : $"on {activity.Agent}{(activity.Note.Length > 0 ? ": " : "")}{activity.Note}",
+            Facts = FactsCodec.Encode(StatusFacts.Of(activity.Facts.Wait)),
             Outcome = outcome is null ? null : OutcomeCodec.Encode(outcome),
             Outside = { status.Provenance.Inputs.Select(ModelCodec.Encode) },
             ProvidedOutside = { status.ProvidedOutside.Select(ModelCodec.Encode) },
@@ -154,11 +155,11 @@ internal sealed class HostingSide(
 
     private async Task AdmitAsync(CampaignId id, Hosted hosted, CancellationToken cancellationToken)
     {
-        void Note(string note)
+        void Note(string note, Wait? wait)
         {
             if (hosted.Unlogged?.Note != note)
             {
-                hosted.Unlogged = new V1.DelegationStatus { Id = id.Text, Note = note };
+                hosted.Unlogged = new() { Id = id.Text, Note = note, Facts = FactsCodec.Encode(StatusFacts.Of(wait)) };
                 changed.Raise();
             }
         }

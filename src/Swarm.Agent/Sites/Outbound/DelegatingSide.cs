@@ -26,7 +26,6 @@ internal sealed class DelegatingSide(
 {
     private const int MaxResults = 64;
     private const int MaxReports = 512;
-    private const int MaxNoteLength = 200;
     private static readonly TimeSpan s_noteInterval = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<CampaignId, OpenDelegation> _open = [];
@@ -48,7 +47,7 @@ internal sealed class DelegatingSide(
             open.Order.Activity,
             open.Order.Attempt,
             status.IsRunning ? ActivityState.Running : ActivityState.StagingIn,
-            Printable.Of(status.Note, MaxNoteLength));
+            RemoteOutcomes.NoteOf(status.Note, FactsCodec.OfNote(status.Facts, status.Note)));
         if (status.Outcome is null)
         {
             (open.Progress, open.Announced) = (report, checkpoint);
@@ -62,7 +61,8 @@ internal sealed class DelegatingSide(
             new(Decode(status.Outside), status.Host is null ? null : ModelCodec.Decode(status.Host)),
             status.ProvidedOutside.Count > 0 ? Decode(status.ProvidedOutside) : open.Outside,
             checkpoint);
-        open.OnEnded(report with { Note = "its files are being fetched" }, context.Time.GetTimestamp());
+        report = report with { Note = "its files are being fetched", Facts = StatusFacts.None };
+        open.OnEnded(report, context.Time.GetTimestamp());
         bool lacksInput = status.Outcome.Failed?.Code == (int)ErrorCode.InputMissing;
         ResultImporter importer = ImporterOf(open);
         tasks.Start(async () =>

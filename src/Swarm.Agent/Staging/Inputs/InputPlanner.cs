@@ -240,7 +240,7 @@ internal sealed class InputPlanner(
         ErrorCode.InputMissing,
         $"'{Printable.Of(reference.ToString())}' does not exist on agent '{self.Agent}'; create it there, or let the "
         + "activity run where it is",
-        ErrorCode.BadReference);
+        ErrorCode.BadReference).With(StatusFacts.Of(StatusCause.MissingInput));
 
     private string? FindInCampaign(DataRef.Folder folder)
     {
@@ -420,8 +420,8 @@ internal sealed class InputPlanner(
 
         return chosen.Count > 0 || output.Path.Length == 0 || IsOptional(output.Path, producer)
             ? chosen
-            : throw StagingEndedException.Failed(
-                ErrorCode.BadReference,
+            : throw StagingEndedException.BadInput(
+                StatusCause.MissingInput,
                 $"'{Printable.Of(output.Activity)}' did not produce '{Printable.Of(output.Path)}'; it produced "
                 + Printable.Of(string.Join(", ", all.Files.Take(5).Select(file => file.Path)), 200));
     }
@@ -460,8 +460,8 @@ internal sealed class InputPlanner(
             at, () => fetcher.FetchAsync(need, _campaign, cancellationToken), cancellationToken);
         if (outcome.IsDenied)
         {
-            throw StagingEndedException.Failed(
-                ErrorCode.BadReference,
+            throw StagingEndedException.BadInput(
+                StatusCause.MissingInput,
                 $"'{Printable.Of(at.ToString())}' does not exist on '{at.Place}', or may not be read there; write the "
                 + "path as it is below that agent's root");
         }

@@ -30,8 +30,8 @@ internal static class InputVersions
 
         if (File.ReadAllText(record) != version)
         {
-            throw StagingEndedException.Failed(
-                ErrorCode.BadReference,
+            throw StagingEndedException.BadInput(
+                StatusCause.ChangedInput,
                 $"'{Printable.Of(path, 300)}' has changed since this campaign first read it (by its size or time), and "
                 + "its results could mix two versions; run the campaign file again with --resume");
         }

@@ -130,12 +130,13 @@ internal sealed class RemoteInputs(
                 return;
             case ErrorCode.InputMissing:
                 // The source has answered, and would give another attempt the same answer.
-                throw StagingEndedException.Failed(
-                    ErrorCode.BadReference, $"the input is not available: {outcome.Reason}");
+                throw StagingEndedException.BadInput(
+                    StatusCause.MissingInput, $"the input is not available: {outcome.Reason}");
             case ErrorCode.PeerRefused:
-                throw StagingEndedException.NotHere(outcome.Code, outcome.Reason, ErrorCode.NotAllowed);
+                throw StagingEndedException.NotHere(outcome.Code, outcome.Reason, ErrorCode.NotAllowed)
+                    .With(outcome.Facts);
             case ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.DiskFull:
-                throw StagingEndedException.Failed(outcome.Code, outcome.Reason, outcome.Outage);
+                throw StagingEndedException.Failed(outcome.Code, outcome.Reason, outcome.Outage).With(outcome.Facts);
             default:
                 throw StagingEndedException.Released(outcome.Code, outcome.Reason, -1, outcome.Outage);
         }

@@ -27,8 +27,16 @@ internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
     internal static StagingEndedException Failed(ErrorCode code, string message, Outage? outage = null) =>
         new(new ActivityOutcome.Failed(code, message, RunFigures.None) { Outage = outage });
 
+    /// <summary>The attempt fails, because an input does not exist or has changed.</summary>
+    internal static StagingEndedException BadInput(StatusCause cause, string message) =>
+        Failed(ErrorCode.BadReference, message).With(StatusFacts.Of(cause));
+
     /// <summary>The attempt is released for requeueing.</summary>
     internal static StagingEndedException Released(
         ErrorCode code, string message, int producer, Outage? outage = null) =>
         new(new ActivityOutcome.Released(code, message, producer) { Outage = outage });
+
+    /// <summary>The same with the facts of its message.</summary>
+    internal StagingEndedException With(StatusFacts facts) =>
+        new(Outcome with { Facts = facts }) { FinalCode = FinalCode };
 }

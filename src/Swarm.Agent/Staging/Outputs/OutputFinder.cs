@@ -150,8 +150,12 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
             ? "Writes takes a name literally: use .WritesMatching(...) for a pattern"
             : names.Length > 0 ? "correct the name, or use .MayWrite(...) for an optional output"
             : "correct the pattern, or pass optional: true";
+        string created = Created();
         throw new SwarmException(
-            ErrorCode.OutputMissing, $"the command succeeded but did not create {what}; {remedy}\n{Created()}");
+            ErrorCode.OutputMissing, $"the command succeeded but did not create {what}; {remedy}\n{created}")
+        {
+            Facts = StatusFacts.None.WithOutput(created),
+        };
     }
 
     private string Created()

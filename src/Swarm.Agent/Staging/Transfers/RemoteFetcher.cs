@@ -69,6 +69,7 @@ internal sealed class RemoteFetcher(
                     return new RemoteOutcome(failure.Code, [], 0, string.Join("; ", reasons))
                     {
                         Outage = failure.Outage,
+                        Facts = failure.Facts,
                     };
                 }
             }

@@ -10,6 +10,9 @@ internal sealed record RemoteOutcome(ErrorCode Code, IReadOnlyList<OutputFile> F
     /// <summary>What was unavailable, if work can wait for it.</summary>
     internal Outage? Outage { get; init; }
 
+    /// <summary>What the reason says, as data.</summary>
+    internal StatusFacts Facts { get; init; } = StatusFacts.None;
+
     /// <summary>The same bytes, for one of the attempts that share the transfer.</summary>
     internal MovedBytes Moved { get; } = new(Bytes);
 }

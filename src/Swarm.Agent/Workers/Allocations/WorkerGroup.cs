@@ -274,7 +274,7 @@ internal sealed class WorkerGroup(
         }
 
         (one.IsGone, one.Note, one.Obstacle) = (job is null, job?.Note ?? "", job?.Obstacle);
-        one.Suspension = job is { IsSuspended: true } ? $"{WorkerNames.Suspended} {job.Id}" : null;
+        one.Suspension = job is { IsSuspended: true } ? $"the batch system has suspended job {job.Id}" : null;
         one.Use.OnListed(one.Suspension is not null, Time.GetUtcNow());
         one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
         if (job is { HasBegun: true } && pool.Sessions.FirstOrDefault(its => its.Grant.Id == one.Name) is { } worker)

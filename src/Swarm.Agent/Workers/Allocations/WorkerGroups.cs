@@ -27,7 +27,7 @@ internal sealed class WorkerGroups(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    private (WorkerOptions? Settings, (string, string)[] Problems, string[] Pending) _offered = (null, [], []);
+    private (WorkerOptions? Settings, GroupProblem[] Problems, string[] Pending) _offered = (null, [], []);
 
     internal IReadOnlyList<WorkerGroup> All { get; private set; } = [];
 
@@ -38,10 +38,10 @@ internal sealed class WorkerGroups(
         WorkerOptions settings = pool.Groups.Current;
         bool isChanged = !ReferenceEquals(settings, _offered.Settings);
         All = isChanged ? [.. settings.Groups.Where(group => group.HasAllocations).Select(GroupFor)] : All;
-        (string, string)[] problems =
+        GroupProblem[] problems =
         [
-            .. All.Select(one => (one.Options.Name, one.Blockage)).Where(one => one.Blockage is not null)
-                .Select(one => (one.Name, Printable.Of(one.Blockage, WorkerOffer.MaxProblemLength))),
+            .. All.Where(one => one.Blockage is not null).Select(one => new GroupProblem(
+                one.Options.Name, Printable.Of(one.Blockage, WorkerOffer.MaxProblemLength), one.Problem is null)),
         ];
         string[] pending = [.. All.Where(one => one.IsPending).Select(one => one.Options.Name)];
         if ((isChanged || !problems.SequenceEqual(_offered.Problems) || !pending.SequenceEqual(_offered.Pending))

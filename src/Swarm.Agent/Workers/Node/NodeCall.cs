@@ -66,8 +66,12 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
             SwarmException? known = failure is IOException disk && DiskFailure.IsFull(disk)
                 ? new(ErrorCode.DiskFull, "its disk is full; give it a larger one with --scratch")
                 : failure as SwarmException;
-            attempt.Failure ??=
-                new() { Code = (int)(known?.Code ?? ErrorCode.JobLost), Message = (known ?? failure).Message };
+            attempt.Failure ??= new()
+            {
+                Code = (int)(known?.Code ?? ErrorCode.JobLost),
+                Message = (known ?? failure).Message,
+                Cause = (int)(known?.Facts.Cause ?? StatusCause.None),
+            };
             answer = new Report { Failure = attempt.Failure };
         }
         catch

@@ -8,7 +8,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <param name="Own">The folders for copies of workspaces; null if the worker uses the agent's.</param>
 /// <param name="Variables">The worker's variables that programs inherit.</param>
 /// <param name="Hidden">The worker's paths that sandboxes hide.</param>
-/// <param name="WhyLeaving">Says why <paramref name="Leaving"/> was canceled.</param>
+/// <param name="WhyLeaving">Gives the error that says why <paramref name="Leaving"/> was canceled.</param>
 /// <param name="Leaving">Ends all programs, because the worker is about to end.</param>
 internal sealed record NodeContext(
     ProcessRunner Runner,
@@ -18,7 +18,7 @@ internal sealed record NodeContext(
     InputCache Cache,
     NodeVariables Variables,
     IReadOnlyList<string> Hidden,
-    Func<string> WhyLeaving,
+    Func<SwarmException> WhyLeaving,
     CancellationToken Leaving)
 {
     internal FileSharing Sharing { get; } = new();

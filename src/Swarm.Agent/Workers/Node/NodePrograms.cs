@@ -95,7 +95,8 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     private static Exit? ExitOf(KeyedProgram program) => program switch
     {
         { Result: { } result } => LinkCodec.Write(result),
-        { Failure: SwarmException { Code: ErrorCode.JobLost } lost } => new Exit { Interruption = lost.Message },
+        { Failure: SwarmException { Code: ErrorCode.JobLost } lost } =>
+            new Exit { Interruption = lost.Message, Cause = (int)lost.Facts.Cause },
         _ => null,
     };
 
@@ -113,7 +114,11 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         };
         _programs = new LocalPrograms(node.Runner, new ReadOnlyMounts(node.Runner), setup);
         PluginOutcome? refusal = await _programs.EncloseAsync([image], _ending.Token);
-        refusal = node.Leaving.IsCancellationRequested ? new(ErrorCode.JobLost, node.WhyLeaving()) : refusal;
+        if (node.Leaving.IsCancellationRequested)
+        {
+            throw node.WhyLeaving();
+        }
+
         if (refusal is not null)
         {
             throw new SwarmException(refusal.Code, refusal.Message);
@@ -166,7 +171,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         }
         catch (OperationCanceledException) when (node.Leaving.IsCancellationRequested)
         {
-            throw new SwarmException(ErrorCode.JobLost, node.WhyLeaving());
+            throw node.WhyLeaving();
         }
     }
 }

@@ -63,7 +63,8 @@ internal sealed class NodeSession(
         do
         {
             closed.ThrowIfCancellationRequested();
-            await pipe.SendAsync(new FromWorker { Leaving = node.WhyLeaving() });
+            SwarmException why = node.WhyLeaving();
+            await pipe.SendAsync(new FromWorker { Leaving = why.Message, Cause = (int)why.Facts.Cause });
             await Task.Delay(s_leavingPoll, time, closed);
         }
         while (_calls.Count > 0);

@@ -32,7 +32,7 @@ public sealed class WorkerProcess : IDisposable
     private readonly InputCache _cache;
     private readonly CancellationTokenSource _leaving = new();
     private readonly WallTime _wallTime;
-    private string _whyLeaving = "it was stopped";
+    private (StatusCause Cause, string Text) _whyLeaving = (StatusCause.WorkerLost, "it was stopped");
     private long _connectedAt;
     private bool _wasWelcomed;
 
@@ -102,7 +102,7 @@ public sealed class WorkerProcess : IDisposable
             (string? dismissal, Status? failure) = await ConnectAsync(runners, runs);
             if (_leaving.IsCancellationRequested || dismissal is not null)
             {
-                return _leaving.IsCancellationRequested ? _whyLeaving : dismissal!;
+                return _leaving.IsCancellationRequested ? _whyLeaving.Text : dismissal!;
             }
 
             TimeSpan away = _time.GetElapsedTime(_connectedAt);
@@ -122,7 +122,7 @@ public sealed class WorkerProcess : IDisposable
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return _whyLeaving;
+        return _whyLeaving.Text;
     }
 
     private string RequireHope(Status? failure, TimeSpan away, bool hasRuns)
@@ -150,7 +150,7 @@ public sealed class WorkerProcess : IDisposable
             await Task.Delay(pause, _time, cancellationToken);
         }
 
-        _whyLeaving = WorkerNames.TimeIsUp;
+        _whyLeaving = (StatusCause.WallTimeEnded, "its wall time has ended");
         await _leaving.CancelAsync();
     }
 
@@ -240,6 +240,6 @@ public sealed class WorkerProcess : IDisposable
             .. Sandbox.AccountFolders(),
             .. _peers.ProxyPasswordFile is { Length: > 0 } password ? new[] { Path.GetFullPath(password) } : [],
         ],
-        () => _whyLeaving,
+        () => new SwarmException(ErrorCode.JobLost, _whyLeaving.Text) { Facts = StatusFacts.Of(_whyLeaving.Cause) },
         _leaving.Token);
 }

@@ -133,7 +133,10 @@ internal sealed class AttemptCall : IAsyncDisposable
         _failure ?? new SwarmException(
             ErrorCode.JobLost,
             Session.Retirement
-                ?? (Session.Closed.IsCancellationRequested ? "it did not answer" : "its connection has ended"));
+                ?? (Session.Closed.IsCancellationRequested ? "it did not answer" : "its connection has ended"))
+        {
+            Facts = Session.Departure,
+        };
 
     private static TaskCompletionSource<T> NewSource<T>() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 

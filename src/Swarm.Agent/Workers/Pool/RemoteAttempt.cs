@@ -131,7 +131,10 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
                 left => left.Programs.TryGetValue(process.Key ?? "", out Exit? known) ? known : null,
                 cancellationToken);
             return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
-                : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength));
+                : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength))
+                {
+                    Facts = LinkCodec.FactsOfLoss(exit.Cause, exit.Interruption),
+                };
         });
         lock (_gate)
         {

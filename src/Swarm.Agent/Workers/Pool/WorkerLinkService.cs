@@ -115,6 +115,7 @@ internal sealed class WorkerLinkService(
             session.OnSuspended(message.SuspendedMicros);
             if (message.HasLeaving)
             {
+                session.Departure = LinkCodec.FactsOfLoss(message.Cause, message.Leaving);
                 await pool.RetireAsync(session, session.ExitReason = Printable.Of(message.Leaving));
             }
 

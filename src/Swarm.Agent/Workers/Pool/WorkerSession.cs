@@ -60,6 +60,9 @@ internal sealed class WorkerSession(
     /// <summary>Why it gets no more work; null while it does.</summary>
     internal string? Retirement { get; set; }
 
+    /// <summary>The facts of its own reason for leaving, which are those of the loss of its attempts.</summary>
+    internal StatusFacts Departure { get; set; } = StatusFacts.None;
+
     internal int Attempts { get; private set; }
 
     internal int BusyMilliCores { get; private set; }

@@ -45,7 +45,8 @@ internal sealed class WorkerWait(
         return run.Session!;
     }
 
-    private static SwarmException Lost(string why) => new(ErrorCode.JobLost, why);
+    private SwarmException Lost(string why) =>
+        new(ErrorCode.JobLost, why) { Facts = run.Session?.Departure ?? StatusFacts.None };
 
     // The silence before a timeout does not count, or no work would be short.
     private TimeSpan GetUnsavedTime() => (run.Session?.HeardAt ?? _since)

@@ -164,6 +164,7 @@ internal static class LinkCodec
     {
         End = (int)result.End,
         Code = result.ExitCode,
+        Cause = (int)result.Cause,
         OutputTail = result.OutputTail,
         ErrorTail = result.ErrorTail,
         Usage = ModelCodec.Encode(result.Usage),
@@ -181,6 +182,8 @@ internal static class LinkCodec
             Usage = ModelCodec.Decode(wire.Usage),
             RunTime = TimeSpan.FromMicroseconds(Math.Clamp(wire.RunMicros, 0, MaxMicros)),
             Age = TimeSpan.FromMicroseconds(Math.Clamp(wire.AgeMicros, 0, MaxMicros)),
+            Cause = wire.End == (int)ProcessEnd.NotStarted
+                ? OlderTexts.CauseOr(wire.Cause, ErrorCode.CannotStart, wire.ErrorTail) : StatusCause.None,
             IsOutputCut = wire.IsOutputCut,
             FailureMatch = wire.FailureMatch.Length == 0 ? null : string.Join(
                 '\n', wire.FailureMatch.Split('\n', 2).Select(line => Printable.Of(line, MaxMessageLength))),
@@ -191,7 +194,15 @@ internal static class LinkCodec
         (ErrorCode)wire.Code is ErrorCode.CannotStart or ErrorCode.PluginRefused or ErrorCode.BadReference
             or ErrorCode.OutputRejected or ErrorCode.DiskFull or ErrorCode.ChecksumMismatch
             ? (ErrorCode)wire.Code : ErrorCode.JobLost,
-        Printable.Of(wire.Message, MaxMessageLength));
+        Printable.Of(wire.Message, MaxMessageLength))
+    {
+        Facts = FactsOfLoss(wire.Cause, wire.Message),
+    };
+
+    /// <summary>The facts of a worker's reason for leaving or giving up. Only the end of its time counts.</summary>
+    internal static StatusFacts FactsOfLoss(int cause, string why) =>
+        OlderTexts.CauseOr(cause, ErrorCode.JobLost, why) == StatusCause.WallTimeEnded
+            ? StatusFacts.Of(StatusCause.WallTimeEnded) : StatusFacts.None;
 
     private static string EndOf(string tail) => tail[Math.Max(0, tail.Length - MaxTailLength)..];
 }

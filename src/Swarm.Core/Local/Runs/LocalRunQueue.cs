@@ -301,10 +301,14 @@ internal sealed partial class LocalRunQueue(
     /// <summary>Records a run's progress.</summary>
     internal void OnAdvanced(RunReport report)
     {
-        if (Find(report.Activity, report.Attempt) is { } run)
+        if (report.Used is not null)
+        {
+            AddUsage(report);
+        }
+        else if (Find(report.Activity, report.Attempt) is { } run)
         {
             run.State = report.State;
-            run.Note = report.Note;
+            run.Note = new StatusNote(report.Note, report.Facts);
             run.Checkpoint = report.Checkpoint ?? run.Checkpoint;
         }
     }
@@ -392,11 +396,13 @@ internal sealed partial class LocalRunQueue(
         }
 
         ReportProgress(self, now, outbox);
+        ReportUsage(self, now, outbox);
     }
 
     /// <summary>Handles the broker's response. Results that were not stored are sent again.</summary>
     internal void OnAppendCompleted(long number, AppendOutcome outcome)
     {
+        OnUsageAnswered(number, outcome);
         bool isTooLarge = outcome is AppendOutcome.Refused { IsTooLarge: true };
         if (isTooLarge && _lastProgress is var (last, reports) && last == number)
         {
@@ -461,7 +467,7 @@ internal sealed partial class LocalRunQueue(
                 due.Add(new RunReport(run.Order.Activity, run.Order.Attempt, shown, run.Note)
                 {
                     Checkpoint = run.Checkpoint,
-                });
+                }.For(state.Views.Protocol));
             }
         }
 
@@ -564,9 +570,9 @@ internal sealed partial class LocalRunQueue(
 
         internal bool IsReportDue { get; set; }
 
-        internal string Note { get; set; } = "";
+        internal StatusNote Note { get; set; } = StatusNote.None;
 
-        internal string ReportedNote { get; set; } = "";
+        internal StatusNote ReportedNote { get; set; } = StatusNote.None;
 
         internal ActivityState Reported { get; set; } = ActivityState.Assigned;
 

@@ -1,3 +1,4 @@
+using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core.Local.Scheduling;
@@ -10,7 +11,7 @@ internal static class QueueExplainer
     private const int MaxNamed = 3;
 
     /// <summary>One sentence for each full limit of an activity.</summary>
-    internal static IEnumerable<string> FullLimits(CampaignLedger ledger, CampaignRecord campaign, int index)
+    internal static IEnumerable<StatusNote> FullLimits(CampaignLedger ledger, CampaignRecord campaign, int index)
     {
         foreach (ConcurrencyLimit limit in campaign.Graph.Activities[index].Limits)
         {
@@ -24,14 +25,17 @@ internal static class QueueExplainer
                     where other.Activities[i].State.IsOpen() && !other.IsReuseCheck(i)
                         && other.Graph.Activities[i].Limits.Any(held => held.Name == limit.Name)
                     select NameOf(other, i, campaign);
-                yield return $"it waits for the limit '{limit.Name}', which allows {limit.Max} at a time; "
-                    + $"in use by {List(holders, count)}";
+                yield return StatusNote.Of(
+                    $"it waits for the limit '{limit.Name}', which allows {limit.Max} at a time; "
+                    + $"in use by {List(holders, count)}",
+                    WaitKind.Limit,
+                    limit.Name);
             }
         }
     }
 
     /// <summary>Sentences about the activities ahead of one; none if it is first.</summary>
-    internal static IEnumerable<string> Ahead(CampaignLedger ledger, CampaignRecord campaign, int index)
+    internal static IEnumerable<StatusNote> Ahead(CampaignLedger ledger, CampaignRecord campaign, int index)
     {
         ActivityId id = new(campaign.Graph.Id, index);
         ReadyScan scan = ledger.Ready.ScanAll();
@@ -57,12 +61,12 @@ internal static class QueueExplainer
 
         string many = total == 1 ? "1 activity is"
             : $"{(total == BidBuilder.MaxScanned ? "at least " : "")}{total} activities are";
-        yield return $"{many} ahead of it in the queue: {List(first, total)}";
+        yield return StatusNote.Of($"{many} ahead of it in the queue: {List(first, total)}", WaitKind.Queue);
         if (counts.Count > 1 || !counts.ContainsKey(campaign))
         {
             IEnumerable<string> sources = counts.OrderByDescending(one => one.Value).ThenBy(one => one.Key.Accepted)
                 .Select(one => $"{one.Value} of {Describe(one.Key, campaign)}");
-            yield return $"ahead of it are {List(sources, counts.Count)}";
+            yield return StatusNote.Of($"ahead of it are {List(sources, counts.Count)}", WaitKind.Queue);
         }
     }
 

@@ -32,11 +32,16 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
         long.MaxValue >> 16,
         (Int128)bytes * 1_000_000 / (link.Load.BytesPerSecond > 0 ? link.Load.BytesPerSecond : UnknownBytesPerSecond)));
 
-    /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
-    internal string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
+    /// <summary>Why an activity may not go to a site, whatever that offers; null if it may.</summary>
+    internal static string? GetStayReason(
+        SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
         DelegationRules.GetRefusalReason(graph, owner, activity, link.Site)
         ?? KeptData.GetRefusalReason(graph, activity)
-        ?? SiteSupport.GetRefusalReason(link, activity)
+        ?? SiteSupport.GetRefusalReason(link, activity);
+
+    /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
+    internal string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
+        GetStayReason(link, graph, owner, activity)
         ?? (SpeedAt(link, owner, activity) > 0 ? null
             : link.State == LinkState.Unlinked ? "it has removed the link"
             : link.HeardMicros == 0 ? "it has not been reached yet"

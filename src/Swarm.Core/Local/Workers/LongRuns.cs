@@ -29,8 +29,7 @@ internal sealed class LongRuns
         WorkerNode node, RunResult result, long ranMicros, WorkerDemand demand, WorkerOffer? offer)
     {
         if (result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.JobLost } lost
-            || !lost.Message.Contains(WorkerNames.TimeIsUp, StringComparison.Ordinal)
-            || KeepsProgress(demand.Spec))
+            || lost.Facts.Cause != StatusCause.WallTimeEnded || KeepsProgress(demand.Spec))
         {
             _ranMicros.Remove(result.Activity);
             return result.Outcome;
@@ -47,9 +46,12 @@ internal sealed class LongRuns
         return isExcused || HasLonger(demand, offer, ranMicros) ? lost
             : new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
-                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work "
+                $"it outlasted a whole allocation after {(ranMicros + 30_000_000) / 60_000_000} min of work "
                 + $"(a worker leaves a minute before its job ends); {RemedyAt(node)}",
-                new RunFigures(RunMicros: ranMicros).OnWorker(node.Name));
+                new RunFigures(RunMicros: ranMicros).OnWorker(node.Name))
+            {
+                Facts = StatusFacts.Of(StatusCause.AllocationTooShort),
+            };
     }
 
     /// <summary>Whether an activity continues where it was cut short. A map keeps its finished elements.</summary>

@@ -38,8 +38,12 @@ internal sealed class LongSteps(CampaignLedger ledger)
         && step.Failed.Add(index)
             ? new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
-                $"{WorkerNames.StepOutlasted}; {LongRuns.RemedyAt(node)}. 'swarm campaign retry' runs it regardless",
+                "it was not started, because others of its step outlasted whole allocations; "
+                + $"{LongRuns.RemedyAt(node)}. 'swarm campaign retry' runs it regardless",
                 RunFigures.None.OnWorker(node.Name))
+            {
+                Facts = StatusFacts.Of(StatusCause.AllocationTooShort),
+            }
             : null;
 
     private Step? Find(CampaignRecord campaign, int index) =>

@@ -116,7 +116,7 @@ internal sealed class WorkerTable(
     {
         Bad.Now = now;
         if (_offer is not null && now >= _offersFrom && state.Views.Protocol >= ProtocolVersion.Workers
-            && (state.Views.Protocol < ProtocolVersion.WorkerGroups ? _offer with { Problems = [] } : _offer)
+            && _offer.AsKnownIn(state.Views.Protocol)
                 is var sent && !sent.IsSameAs(state.View.Find(self.Agent)?.Capabilities.Workers))
         {
             _offersFrom = now.Plus(OfferPaceMicros);
@@ -202,14 +202,20 @@ internal sealed class WorkerTable(
             string message = FailureMessage.AfterCause(
                 failed.Message, $"; its step now avoids {place}{(mayMove ? "" : ", also in 'swarm campaign retry'")}");
             outcome = !mayMove ? failed with { Message = message }
-                : new ActivityOutcome.Released(
-                    failed.Code, node is null ? message : $"{WorkerNames.Prefix}{node.Name}: {message}");
+                : new ActivityOutcome.Released(failed.Code, node is null ? message : $"worker {node.Name}: {message}")
+                {
+                    Facts = failed.Facts with { Worker = node?.Name },
+                };
         }
         else if (outcome is ActivityOutcome.Failed last && node is { Shape: { LifetimeMicros: > 0, IsShared: true } }
             && Bad.IsOnlySuspect(node, campaign, index))
         {
             // Another node would cost a wait in the queue, which a mistake in the script does not deserve.
-            outcome = last with { Message = last.Message + NodeHint.For(node.Shape.Group, node.Host) };
+            outcome = last with
+            {
+                Message = $"{last.Message}\n{MessageLayout.NodeHint(node.Shape.Group, node.Host)}",
+                Facts = last.Facts with { Worker = node.Name, SuspectGroup = node.Shape.Group },
+            };
         }
 
         return result with { Outcome = outcome };

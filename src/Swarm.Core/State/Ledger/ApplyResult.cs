@@ -27,6 +27,9 @@ internal sealed class ApplyResult
     /// <summary>The results that were rejected as stale.</summary>
     internal List<(ActivityId Activity, Attempt Attempt)> Refused { get; } = [];
 
+    /// <summary>What attempts that are closed have used.</summary>
+    internal List<AgentEvent.UsageReported> Usage { get; } = [];
+
     /// <summary>The runs that ended.</summary>
     internal List<EndedRun> Ended { get; } = [];
 
@@ -144,6 +147,7 @@ internal sealed class ApplyResult
             outbox.Observe(new AgentEvent.ResultRefused(activity, attempt));
         }
 
+        Usage.ForEach(outbox.Observe);
         if (AffectsSites)
         {
             outbox.Observe(new AgentEvent.SitesChanged());
@@ -169,6 +173,7 @@ internal sealed class ApplyResult
         Returned.Clear();
         Closed.Clear();
         Refused.Clear();
+        Usage.Clear();
         Restored.Clear();
         Ended.Clear();
         Grown.Clear();

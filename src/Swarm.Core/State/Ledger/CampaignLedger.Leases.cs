@@ -118,7 +118,7 @@ internal sealed partial class CampaignLedger
             : Math.Min(until - _workMicros, pilotEnd > 0 ? pilotEnd - _micros : long.MaxValue);
         _leases[IdOf(campaign, index)] = lease with { UntilMicros = _workMicros + left };
         MoveDeadline(campaign, index, _workMicros + left);
-        campaign.SetNote(index, LeaseNote.Of(_micros + left, campaign.NoteOf(index)));
+        SetNote(campaign, index, LeaseNote.Of(holder.Agent.Text, _micros + left, campaign.NoteOf(index)));
         return left > 0;
     }
 
@@ -127,7 +127,7 @@ internal sealed partial class CampaignLedger
     {
         long due = Math.Min(_workMicros, _leases[IdOf(campaign, index)].UntilMicros) + _limits().StartWaitMicros;
         MoveDeadline(campaign, index, due);
-        campaign.SetNote(index, LeaseNote.Reported(campaign.NoteOf(index)));
+        SetNote(campaign, index, LeaseNote.Reported(campaign.NoteOf(index)));
         return due > _workMicros;
     }
 

@@ -93,9 +93,8 @@ internal sealed partial class CampaignLedger
 
     // The reader's attempt counts against its limit only if the report changes nothing.
     private void OnInputsLost(
-        CampaignRecord campaign, int reader, string message, IReadOnlyList<LostOutput> report, ApplyResult applied)
+        CampaignRecord campaign, int reader, ChangeReason reason, IReadOnlyList<LostOutput> report, ApplyResult applied)
     {
-        ChangeReason reason = new(ErrorCode.InputMissing, message);
         LostOutput[] current = [.. report.Where(one => IsIndex(campaign, one.Producer)
             && RecomputePlan.CanBeLost(campaign, one.Producer)
             && campaign.Activities[one.Producer].Attempt == one.Attempt)];
@@ -124,8 +123,10 @@ internal sealed partial class CampaignLedger
         if (plan.Producers.Count > 0 && BeginWait(campaign, plan, current) is { } wait)
         {
             long seconds = (wait.UntilMicros - _micros) / 1_000_000;
-            string why = $"{message}; waiting up to {seconds} s for agent '{wait.Holder}' before computing it again";
-            NextAttempt(campaign, reader, reason with { Message = why }, applied);
+            string why = $"; waiting up to {seconds} s for agent '{wait.Holder}' before computing it again";
+            StatusFacts facts =
+                StatusFacts.Of(new Wait(WaitKind.Holder, wait.Holder.Text) { UntilMicros = wait.UntilMicros });
+            NextAttempt(campaign, reader, reason with { Message = reason.Message + why, Facts = facts }, applied);
             campaign.Activities[reader].DelayMillis = (int)(Math.Min(wait.UntilMicros - _micros, PollMicros) / 1000);
         }
         else if (plan.Producers.Count > 0 || isStale || isNews)

@@ -44,7 +44,7 @@ internal sealed partial class CampaignLedger
     /// <summary>
     /// Withdraws the results at a site that a waiting activity reads, and those that are needed to compute them again.
     /// </summary>
-    internal void RecomputeAll(MemberKey site, string why, ApplyResult applied)
+    internal void RecomputeAll(MemberKey site, ChangeReason why, ApplyResult applied)
     {
         foreach (CampaignRecord campaign in _campaigns.Values.Where(campaign => !campaign.IsFinal))
         {
@@ -64,7 +64,7 @@ internal sealed partial class CampaignLedger
 
     // A result that was brought home is withdrawn only if it is the lost one.
     private void RecomputeInputs(
-        CampaignRecord campaign, int reader, MemberKey site, int lost, string why, ApplyResult applied)
+        CampaignRecord campaign, int reader, MemberKey site, int lost, ChangeReason why, ApplyResult applied)
     {
         Stack<int> readers = new([reader]);
         while (readers.TryPop(out int index))
@@ -76,12 +76,12 @@ internal sealed partial class CampaignLedger
                 {
                     if (_protocol >= ProtocolVersion.ContinuedDelegations && campaign.IsReused(producer))
                     {
-                        campaign.Reuse.MustRun(producer, why);
+                        campaign.Reuse.MustRun(producer, why.Message);
                     }
 
                     campaign.MarkFailedAt(producer, site.Agent);
                     Reopen(campaign, producer, applied);
-                    Requeue(campaign, producer, new ChangeReason(ErrorCode.InputMissing, why), applied);
+                    Requeue(campaign, producer, why with { Code = ErrorCode.InputMissing }, applied);
                     readers.Push(producer);
                 }
             }

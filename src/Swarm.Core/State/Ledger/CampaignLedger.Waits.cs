@@ -63,12 +63,7 @@ internal sealed partial class CampaignLedger
     /// <summary>Closes an attempt that met an outage; false, without a change, for any other outcome.</summary>
     private bool TryAwaitOutage(CampaignRecord campaign, int index, ActivityOutcome outcome, ApplyResult applied)
     {
-        ChangeReason reason = outcome switch
-        {
-            ActivityOutcome.Failed failed => new(failed.Code, failed.Message),
-            ActivityOutcome.Released released => new(released.Code, released.Message),
-            _ => ChangeReason.None,
-        };
+        ChangeReason reason = outcome is ActivityOutcome.Succeeded ? ChangeReason.None : ChangeReason.Of(outcome);
         if (Outage.Of(reason.Code, outcome.Outage) is not { } outage || !MayAwait(campaign, index, outage))
         {
             return false;
@@ -85,11 +80,10 @@ internal sealed partial class CampaignLedger
         Close(campaign, index, false, applied);
         if (isOver)
         {
-            string expiry = outage.Expiry(wait.Outage.LimitFor(campaign.Spec(index)), reason.Message);
+            string message = outage.Expiry(wait.Outage.LimitFor(campaign.Spec(index)), reason.Message);
+            ChangeReason expiry = new(ErrorCode.WaitExpired, message) { Facts = StatusFacts.Of(outage.WaitUntil(0)) };
             Outages.Set(IdOf(campaign, index), null);
-            FailPermanently(
-                campaign, index, outage.Kind == OutageKind.Permanent ? reason : new(ErrorCode.WaitExpired, expiry),
-                applied);
+            FailPermanently(campaign, index, outage.Kind == OutageKind.Permanent ? reason : expiry, applied);
             return true;
         }
 
@@ -100,9 +94,11 @@ internal sealed partial class CampaignLedger
         }
 
         JoinOutage(campaign, index, wait, holder);
-        NextAttempt(campaign, index, wait.IsHeld ? reason with { Message = wait.Note } : reason, applied);
+        StatusNote note = wait.IsHeld ? wait.Note : StatusNote.None;
+        reason = wait.IsHeld ? reason with { Message = note.Text, Facts = note.Facts } : reason;
+        NextAttempt(campaign, index, reason, applied);
         campaign.Activities[index].Holder = default;
-        campaign.SetNote(index, wait.IsHeld ? wait.Note : "");
+        SetNote(campaign, index, note);
         AwaitParents(campaign, index, applied);
         return true;
     }
@@ -175,7 +171,7 @@ internal sealed partial class CampaignLedger
         {
             CampaignRecord campaign = Find(activity.Campaign)!;
             Outages.Set(activity, wait with { IsHeld = false });
-            campaign.SetNote(activity.Index, "");
+            campaign.SetNote(activity.Index, StatusNote.None);
             AwaitParents(campaign, activity.Index, applied);
         }
     }

@@ -383,6 +383,7 @@ internal sealed partial class CampaignLedger
     {
         if (!IsOpen(report.Activity, report.Attempt, author, out CampaignRecord campaign))
         {
+            AddUsage(author, report, applied);
             return;
         }
 
@@ -390,7 +391,7 @@ internal sealed partial class CampaignLedger
         ref ActivityRecord record = ref campaign.Activities[index];
         ClearDeadline(campaign, index);
         RenewLease(campaign, index, report);
-        campaign.SetNote(index, report.Note);
+        SetNote(campaign, index, new StatusNote(report.Note, report.Facts));
         Save(campaign, index, report.Checkpoint);
         bool forward = report.State is ActivityState.StagingIn or ActivityState.Running && report.State > record.State;
         if (forward)
@@ -398,9 +399,7 @@ internal sealed partial class CampaignLedger
             record.BeganMicros = _micros;
             record.BeganWorkMicros = _workMicros;
             campaign.Set(index, report.State);
-            string place = _protocol >= ProtocolVersion.BadNodes && WorkerNames.In(report.Note) is { } worker
-                ? WorkerNames.Prefix + worker : "";
-            RecordChange(campaign, index, report.State, applied, ChangeReason.None with { Message = place });
+            RecordChange(campaign, index, report.State, applied, PlaceOf(campaign.NoteOf(index)));
         }
 
         // A run that is staging again has no program running, and may store or upload for days.
@@ -419,6 +418,7 @@ internal sealed partial class CampaignLedger
         }
 
         int index = result.Activity.Index;
+        result = HasFacts ? result : result with { Outcome = result.Outcome.AsRead() };
         if (TryAwaitOutage(campaign, index, result.Outcome, applied))
         {
             Save(campaign, index, checkpoint: result.Checkpoint);
@@ -454,10 +454,10 @@ internal sealed partial class CampaignLedger
                 Fail(campaign, index, failed, applied);
                 break;
             case ActivityOutcome.Released { Code: ErrorCode.AgentLost } gone when lease is { } && !author.Agent.IsSite:
-                OnHolderLost(campaign, index, gone.Message, lease.Value.IsRestart, applied);
+                OnHolderLost(campaign, index, ChangeReason.Of(gone), lease.Value.IsRestart, applied);
                 break;
             case ActivityOutcome.Released released when LossesIn(campaign, result) is { } lost:
-                OnInputsLost(campaign, index, released.Message, lost, applied);
+                OnInputsLost(campaign, index, ChangeReason.Of(released), lost, applied);
                 break;
             case ActivityOutcome.Released released:
                 Release(campaign, index, released, applied);
@@ -498,8 +498,9 @@ internal sealed partial class CampaignLedger
                         continue;
                     }
 
-                    string reason = view.Find(holder) is null
-                        ? $"{holder} is no longer in the swarm" : $"{holder} was restarted";
+                    ChangeReason reason = view.Find(holder) is null
+                        ? Lost(StatusCause.AgentRemoved, $"{holder} is no longer in the swarm")
+                        : Lost(StatusCause.AgentRestarted, $"{holder} was restarted");
                     Close(campaign, i, false, applied);
                     OnHolderLost(campaign, i, reason, hasLeftOrderly(holder), applied);
                 }
@@ -512,7 +513,11 @@ internal sealed partial class CampaignLedger
     /// <summary>Takes the same members with other workers.</summary>
     internal void OnWorkersChanged(MemberView view) => Ready.OnWorkersChanged(View = view);
 
-    private void OnHolderLost(CampaignRecord campaign, int index, string reason, bool isOrderly, ApplyResult applied)
+    private static ChangeReason Lost(StatusCause cause, string message) =>
+        ChangeReason.Of(ErrorCode.AgentLost, cause, message);
+
+    private void OnHolderLost(
+        CampaignRecord campaign, int index, ChangeReason reason, bool isOrderly, ApplyResult applied)
     {
         MemberKey holder = campaign.Activities[index].Holder;
         if (!isOrderly && !campaign.IsReuseCheck(index) && _losses.Add(campaign, index, holder) is { } quarantine)
@@ -521,7 +526,7 @@ internal sealed partial class CampaignLedger
         }
         else
         {
-            Requeue(campaign, index, new ChangeReason(ErrorCode.AgentLost, reason), applied);
+            Requeue(campaign, index, reason, applied);
         }
     }
 
@@ -667,9 +672,8 @@ internal sealed partial class CampaignLedger
             _finder.Add(campaign, index);
         }
 
-        string warning = _protocol >= ProtocolVersion.Warnings ? succeeded.Warning : "";
-        ChangeReason reason = ChangeReason.None with { Message = warning, Figures = succeeded.Figures };
-        RecordChange(campaign, index, ActivityState.Completed, applied, reason);
+        ChangeReason reason = _protocol >= ProtocolVersion.Warnings ? ChangeReason.Of(succeeded) : ChangeReason.None;
+        RecordChange(campaign, index, ActivityState.Completed, applied, reason with { Figures = succeeded.Figures });
         campaign.Reuse.Outdated.Remove(index);
         OutdatedReaders.MarkWithoutResult(this, campaign, index, applied);
         int[] readers = OutdatedReaders.Of(this, campaign, index);
@@ -700,14 +704,15 @@ internal sealed partial class CampaignLedger
         if (CountFailure(campaign, index, failed) || failed.Code.IsInfrastructure()
             || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
         {
-            Requeue(campaign, index, new ChangeReason(failed.Code, failed.Message), applied);
+            Requeue(campaign, index, ChangeReason.Of(failed), applied);
         }
         else if (failed.Code.IsRetryable() && record.Tries < campaign.Graph.Activities[index].Retries)
         {
             record.Tries++;
             string next = campaign.HasControls
                 ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros, _protocol) : "";
-            ChangeReason reason = new(failed.Code, FailureMessage.AfterCause(failed.Message, next), failed.Figures);
+            string message = FailureMessage.AfterCause(failed.Message, next);
+            ChangeReason reason = ChangeReason.Of(failed) with { Message = message, Figures = failed.Figures };
             RecordChange(campaign, index, ActivityState.Failed, applied, reason);
             campaign.AdvanceAttempt(index);
             campaign.Set(index, ActivityState.Created);
@@ -715,7 +720,7 @@ internal sealed partial class CampaignLedger
         }
         else
         {
-            FailPermanently(campaign, index, new ChangeReason(failed.Code, failed.Message, failed.Figures), applied);
+            FailPermanently(campaign, index, ChangeReason.Of(failed) with { Figures = failed.Figures }, applied);
         }
     }
 
@@ -725,7 +730,7 @@ internal sealed partial class CampaignLedger
         if (released.Code == ErrorCode.InputMissing && campaign.Owner.Site is not null)
         {
             // Only the delegating site can send the input again.
-            FailPermanently(campaign, index, new ChangeReason(released.Code, released.Message), applied);
+            FailPermanently(campaign, index, ChangeReason.Of(released), applied);
             return;
         }
 
@@ -736,7 +741,7 @@ internal sealed partial class CampaignLedger
         bool gone = missing && IsMissingForAll(campaign, producer, index, holder);
 
         bool lostWorker = released.Code == ErrorCode.JobLost && _protocol >= ProtocolVersion.Workers;
-        bool badWorker = _protocol >= ProtocolVersion.BadNodes && WorkerNames.In(released.Message) is not null;
+        bool badWorker = _protocol >= ProtocolVersion.BadNodes && released.Facts.Worker is not null;
         if (!missing && !lostWorker && !badWorker && released.Code != ErrorCode.Draining)
         {
             applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
@@ -745,14 +750,14 @@ internal sealed partial class CampaignLedger
         // This applies to a missing input too: other agents must try next, so that several can confirm that it is
         // missing.
         campaign.MarkFailedAt(index, holder);
-        if (!TryNextAttempt(campaign, index, new ChangeReason(released.Code, released.Message), applied))
+        if (!TryNextAttempt(campaign, index, ChangeReason.Of(released), applied))
         {
             return;
         }
 
         if (gone && campaign.Activities[producer.Index].Holder is { Agent.IsSite: true } site)
         {
-            RecomputeInputs(campaign, index, site, producer.Index, released.Message, applied);
+            RecomputeInputs(campaign, index, site, producer.Index, ChangeReason.Of(released), applied);
         }
         else if (gone)
         {
@@ -762,7 +767,7 @@ internal sealed partial class CampaignLedger
             }
 
             Reopen(campaign, producer.Index, applied);
-            Requeue(campaign, producer.Index, new ChangeReason(ErrorCode.InputMissing, released.Message), applied);
+            Requeue(campaign, producer.Index, ChangeReason.Of(released), applied);
         }
 
         // The producer may just have failed permanently, which skips this activity.
@@ -828,7 +833,8 @@ internal sealed partial class CampaignLedger
         AgentId holder = campaign.Activities[index].Holder.Agent;
         if (IsFenced(campaign.Activities[index].Holder))
         {
-            string reason = _isEvicted(holder) ? $"{holder} was evicted" : $"{holder} did not return within the lease";
+            ChangeReason reason = _isEvicted(holder) ? Lost(StatusCause.AgentEvicted, $"{holder} was evicted")
+                : Lost(StatusCause.LeaseEnded, $"{holder} did not return within the lease");
             Close(campaign, index, false, applied);
             OnHolderLost(campaign, index, reason, _isEvicted(holder), applied);
         }
@@ -872,7 +878,8 @@ internal sealed partial class CampaignLedger
         if (record.Releases > _limits().MaxReleases)
         {
             string message = $"requeued {record.Releases} times; last: {reason.Message}";
-            FailPermanently(campaign, index, new ChangeReason(ErrorCode.TooManyReleases, message), applied);
+            StatusFacts facts = reason.Facts with { LastCode = reason.Code };
+            FailPermanently(campaign, index, new(ErrorCode.TooManyReleases, message) { Facts = facts }, applied);
             return false;
         }
 
@@ -1109,6 +1116,9 @@ internal sealed partial class CampaignLedger
             agent,
             reason.Code,
             reason.Message,
-            figures));
+            figures)
+        {
+            Facts = FactsOf(reason),
+        });
     }
 }

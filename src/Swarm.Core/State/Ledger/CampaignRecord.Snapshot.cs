@@ -34,21 +34,28 @@ internal sealed partial class CampaignRecord
         }
 
         to.AddSorted(_failedAt, (index, agents) => to.Add(index).AddEach(agents, agent => to.Add(agent)))
-            .AddSorted(_notes, (index, note) => to.Add(index).Add(note))
+            .AddSorted(_notes, (index, note) => to.Add(index).Add(note.Text))
             .AddSorted(_raised ?? [], (index, spec) => to
                 .Add(index).Add(spec.Resources).Add(spec.TimeLimit?.Ticks ?? -1));
         Checkpoints.Save(to);
         Reuse.Save(to);
         to.AddSorted(Gates, (index, gate) => to.Add(index).Add(gate.Change).Add((int)gate.Event));
-        if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty)
+
+        // Each of these parts came with a later protocol, so the image ends after the last that is not empty.
+        KeyValuePair<int, StatusNote>[] typed = [.. _notes.Where(one => !one.Value.Facts.IsRead)];
+        if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty || typed.Length > 0)
         {
-            // Before protocol 14 the list is empty, and the image ends without it.
             to.AddEach(Reuse.Outdated, index => to.Add(index));
         }
 
-        if (!Failures.IsEmpty)
+        if (!Failures.IsEmpty || typed.Length > 0)
         {
             Failures.Save(to);
+        }
+
+        if (typed.Length > 0)
+        {
+            to.AddSorted(typed, (index, note) => to.Add(index).AddFacts(note.Facts));
         }
 
         return new CampaignImage(Submission, AcceptedMicros, to.Written);
@@ -65,7 +72,7 @@ internal sealed partial class CampaignRecord
         }
 
         from.Each(() => _failedAt.Add(from.Int32(), [.. from.List(from.Agent)]));
-        from.Each(() => _notes.Add(from.Int32(), from.Text()));
+        from.Each(() => _notes.Add(from.Int32(), StatusNote.Read(from.Text())));
         from.Each(() =>
         {
             int index = from.Int32();
@@ -82,6 +89,11 @@ internal sealed partial class CampaignRecord
         if (!from.IsAtEnd)
         {
             Failures.Load(from);
+        }
+
+        foreach ((int index, StatusFacts facts) in from.IsAtEnd ? [] : from.List(() => (from.Int32(), from.Facts())))
+        {
+            _notes[index] = _notes[index] with { Facts = facts };
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Ledger;
@@ -14,7 +15,7 @@ internal sealed partial class CampaignRecord
     private readonly List<ActivityRecord> _activities;
     private readonly int[] _counts = new int[s_states];
     private readonly SortedDictionary<int, SortedSet<AgentId>> _failedAt = [];
-    private readonly SortedDictionary<int, string> _notes = [];
+    private readonly SortedDictionary<int, StatusNote> _notes = [];
     private Dictionary<int, ActivitySpec>? _raised;
     private SortedSet<int>? _repeated;
 
@@ -177,7 +178,7 @@ internal sealed partial class CampaignRecord
         Activities[index].State = state;
         if (!state.IsOpen())
         {
-            SetNote(index, "");
+            SetNote(index, StatusNote.None);
         }
     }
 
@@ -285,14 +286,14 @@ internal sealed partial class CampaignRecord
         [.. ProducersOf(index).Select(producer => Activities[producer].Holder.Agent)];
 
     /// <summary>The progress note of an activity's open attempt; may be empty.</summary>
-    internal string NoteOf(int index) => _notes.GetValueOrDefault(index, "");
+    internal StatusNote NoteOf(int index) => _notes.GetValueOrDefault(index, StatusNote.None);
 
-    /// <summary>Stores a progress note. An empty note removes it.</summary>
-    internal void SetNote(int index, string line)
+    /// <inheritdoc cref="CampaignLedger.SetNote"/>
+    internal void SetNote(int index, StatusNote note)
     {
-        if (line.Length > 0)
+        if (note.Text.Length > 0)
         {
-            _notes[index] = line;
+            _notes[index] = note;
         }
         else if (_notes.Count > 0)
         {

@@ -60,8 +60,9 @@ internal sealed class StepFailures
         from.Each(() => _streaks.Add(from.Text(), new Streak(from.Int32(), from.Int32(), from.Int32())));
 
     // Shells and the dynamic linker exit with 127.
-    private static bool LacksProgram(ActivityOutcome.Failed failed) => failed.Code == ErrorCode.CannotStart
-        || (failed.Code == ErrorCode.ExitCode && failed.Message.StartsWith("exit code 127", StringComparison.Ordinal));
+    private static bool LacksProgram(ActivityOutcome.Failed failed) =>
+        failed is { Code: ErrorCode.CannotStart }
+            or { Code: ErrorCode.ExitCode, Facts: { ExitCode: 127, IsOfPart: false } };
 
     private static string KeyOf(WorkKind step, string node) => $"{node} {step.Plugin} {step.Name}";
 

@@ -29,9 +29,8 @@ internal sealed class WorkerOffers
             return "it withdraws a shape of workers";
         }
 
-        _offers[author] = (key, entry.Offer with
+        _offers[author] = (key, entry.Offer.AsKnownIn(protocol) with
         {
-            Problems = protocol < ProtocolVersion.WorkerGroups ? [] : entry.Offer.Problems,
             Pending = [],
             Withdrawn =
             [
@@ -60,10 +59,18 @@ internal sealed class WorkerOffers
             to.Add(one.Key).AddEach(one.Offer.Shapes, AddShape).Add(one.Offer.Total).Add(one.Offer.IsExclusive);
             if (protocol >= ProtocolVersion.WorkerGroups)
             {
-                to.AddEach(one.Offer.Withdrawn, AddShape)
-                    .AddEach(one.Offer.Problems, failing => to.Add(failing.Group).Add(failing.Problem));
+                to.AddEach(one.Offer.Withdrawn, AddShape).AddEach(one.Offer.Problems, AddProblem);
             }
         });
+
+        void AddProblem(GroupProblem problem)
+        {
+            to.Add(problem.Group).Add(problem.Text);
+            if (protocol >= ProtocolVersion.TypedStatus)
+            {
+                to.Add(problem.IsSuspended);
+            }
+        }
 
         void AddShape(WorkerShape shape) => to.Add(shape.Group).Add(shape.Resources).Add(shape.Owner)
             .Add(shape.IsShared).Add(shape.GetsSecrets).Add(shape.GetsKeptData).Add(shape.LifetimeMicros);
@@ -76,9 +83,12 @@ internal sealed class WorkerOffers
             MemberKey key = from.Key();
             WorkerOffer offer = new(from.List(Shape), from.Resources(), from.Flag());
             _offers[key.Agent] = (key, protocol < ProtocolVersion.WorkerGroups ? offer
-                : offer with { Withdrawn = from.List(Shape), Problems = from.List(() => (from.Text(), from.Text())) });
+                : offer with { Withdrawn = from.List(Shape), Problems = from.List(Problem) });
         });
         OnViewChanged(view);
+
+        GroupProblem Problem() => protocol < ProtocolVersion.TypedStatus
+            ? GroupProblem.Read(from.Text(), from.Text()) : new(from.Text(), from.Text(), from.Flag());
 
         WorkerShape Shape() => new(from.Text(), from.Resources())
         {

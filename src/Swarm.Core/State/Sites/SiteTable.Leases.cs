@@ -44,12 +44,12 @@ internal sealed partial class SiteTable
             foreach (ActivityId activity in isConnected && since.Count == 0 ? [] : OpenAt(link))
             {
                 CampaignRecord campaign = ledger.Find(activity.Campaign)!;
-                string note = campaign.NoteOf(activity.Index);
+                StatusNote note = campaign.NoteOf(activity.Index);
                 since[activity] = ledger.CanMoveFrom(link.Site, campaign, activity.Index)
                     ? Math.Min(since.GetValueOrDefault(activity, link.LostMicros), brokerMicros) : long.MaxValue;
-                campaign.SetNote(
-                    activity.Index,
-                    isConnected ? LeaseNote.Reported(note) : LeaseNote.Of(LeaseEndMicros(link, activity), note));
+                note = isConnected ? LeaseNote.Reported(note)
+                    : LeaseNote.Of(link.Holder.Agent.Text, LeaseEndMicros(link, activity), note);
+                ledger.SetNote(campaign, activity.Index, note);
             }
 
             if (isConnected)

@@ -153,7 +153,8 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
                 return null;
             case SiteEvent.Reclaimed when IsReclaimDue(link, brokerMicros):
                 Set(link with { State = LinkState.Reclaimed });
-                TakeBack(link, Expired(link, brokerMicros), $"site {link.Site} was unreachable for too long", applied);
+                string why = $"site {link.Site} was unreachable for too long";
+                TakeBack(link, Expired(link, brokerMicros), StatusCause.SiteUnreachable, why, applied);
                 return null;
             case SiteEvent.Unlinked:
                 Set(link with { State = LinkState.Unlinked, LostMicros = brokerMicros, Offer = SiteOffer.None });
@@ -245,7 +246,7 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
 
     private void EndAllWork(SiteLink link, string why, ApplyResult applied)
     {
-        TakeBack(link, _work[link.Site].Delegated, why, applied);
+        TakeBack(link, _work[link.Site].Delegated, StatusCause.SiteUnlinked, why, applied);
         foreach (CampaignId campaign in _work[link.Site].Hosted.ToArray())
         {
             CancelHosted(link, campaign, why, applied);
@@ -253,15 +254,17 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
     }
 
     // The attempts are closed, which fences off their results.
-    private void TakeBack(SiteLink link, IEnumerable<ActivityId> activities, string why, ApplyResult applied)
+    private void TakeBack(
+        SiteLink link, IEnumerable<ActivityId> activities, StatusCause cause, string why, ApplyResult applied)
     {
+        ActivityOutcome outcome =
+            new ActivityOutcome.Released(ErrorCode.JobLost, why) { Facts = StatusFacts.Of(cause) };
         foreach (ActivityId activity in activities)
         {
             Attempt attempt = ledger.Find(activity.Campaign)!.Activities[activity.Index].Attempt;
-            ActivityOutcome outcome = new ActivityOutcome.Released(ErrorCode.JobLost, why);
             ledger.End(link.Holder, new RunResult(activity, attempt, outcome), applied);
         }
 
-        ledger.RecomputeAll(link.Holder, why, applied);
+        ledger.RecomputeAll(link.Holder, ChangeReason.Of(outcome), applied);
     }
 }

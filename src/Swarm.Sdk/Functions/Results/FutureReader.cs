@@ -172,13 +172,13 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
             cause = earlier;
         }
 
-        string reason = CampaignEvent.Headline(cause.Message);
+        string reason = MessageLayout.Headline(cause.Message);
         string subject = cause == awaited ? "" : $"'{Printable.Of(awaited.Name, 60)}' did not run, because ";
         string verb = cause.State == ActivityState.Failed ? "failed" : $"was {cause.State}".ToLowerInvariant();
         return new FunctionException(
             cause.State == ActivityState.Failed ? cause.Code : ErrorCode.Canceled,
             $"{subject}'{Printable.Of(cause.Name, 60)}' {verb}{(reason.Length > 0 ? ": " : ".")}{reason}",
             cause.Name,
-            reason);
+            cause.Facts);
     }
 }

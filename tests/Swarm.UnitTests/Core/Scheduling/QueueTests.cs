@@ -111,7 +111,7 @@ public sealed class QueueTests
                 "ahead of it are 3 of campaign x (fair share of user bob), 1 of campaign y (priority 3), "
                     + "1 of its own campaign",
             ],
-            QueueExplainer.Ahead(_log.State.Ledger, _log.State.Ledger.Find(own.Id)!, 1));
+            QueueExplainer.Ahead(_log.State.Ledger, _log.State.Ledger.Find(own.Id)!, 1).Select(one => one.Text));
     }
 
     [Fact]

@@ -53,9 +53,9 @@ public sealed class SiteLeaseTests
         long until = _log.State.BrokerMicros + (40 * Minute);
 
         ReclaimAfter(39);
-        Assert.Equal(LeaseNote.Of(until, "on node"), campaign.NoteOf(0));
+        Assert.Equal($"{LeaseNote.Of(until)}; last: on node", campaign.NoteOf(0).Text);
         Report(SiteEvent.Connected);
-        Assert.Equal("on node", campaign.NoteOf(0));
+        Assert.Equal("on node", campaign.NoteOf(0).Text);
         Succeed(campaign);
 
         Assert.Equal(ActivityState.Completed, campaign.State);
@@ -75,7 +75,7 @@ public sealed class SiteLeaseTests
         _log.Read("a", new LogEntry.SiteReported("cloud", SiteEvent.Connected) { Offer = offer });
         long until = _log.State.BrokerMicros + (minutes * Minute);
         ReclaimAfter(minutes - 1);
-        Assert.Equal(LeaseNote.Of(until, "on node"), campaign.NoteOf(0));
+        Assert.Equal($"{LeaseNote.Of(until)}; last: on node", campaign.NoteOf(0).Text);
         ReclaimAfter(2);
 
         Assert.Equal(ActivityState.Queued, campaign.Activities[0].State);

@@ -82,7 +82,8 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         SwarmException failure =
             await Assert.ThrowsAsync<SwarmException>(() => _plugin.ExecuteAsync(context, default).AsTask());
 
-        Assert.Equal((ErrorCode.WaitExpired, "Slurm"), (failure.Code, Outage.SubjectIn(_progress.First())));
+        Assert.Equal((ErrorCode.WaitExpired, "Slurm"), (failure.Code, failure.Facts.Wait?.Subject));
+        Assert.Equal(WaitKind.BatchSystem, OlderTexts.OfNote(_progress.First()).Wait?.Kind);
     }
 
     [Fact]

@@ -1,0 +1,28 @@
+using Swarm.Analysis.Findings;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>Beside agents of 0.4.0 only the text of an outcome counts, so it has to say what the facts do.</summary>
+internal static class OlderReaders
+{
+    internal static void AssertAgree(ActivityOutcome outcome)
+    {
+        (ErrorCode code, string text) = outcome.Status;
+        Assert.True(
+            Conclude(outcome.Facts) == Conclude(outcome.AsRead().Facts),
+            $"its facts give {Conclude(outcome.Facts)}, and its text {Conclude(outcome.AsRead().Facts)}: {text}");
+
+        // A secret that is masked in the message must not stay in the facts.
+        Assert.All(outcome.Facts.Output.Split('\n'), line => Assert.Contains(line, text, StringComparison.Ordinal));
+
+        (string, bool, string?, int?, bool, bool) Conclude(StatusFacts facts) => (
+            FailureClassifier.Of(code, text, facts).Rule.Id,
+            code == ErrorCode.ExitCode && facts is { ExitCode: 127, IsOfPart: false },
+            facts.Worker,
+            facts.LeftoverLine,
+            facts.AreLeftoversKept,
+            facts.HasSavedCheckpoint);
+    }
+}
