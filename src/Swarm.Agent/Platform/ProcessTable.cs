@@ -11,6 +11,14 @@ internal static class ProcessTable
     // Linux's default limit for the environment and arguments together.
     private const int MaxEnvironmentBytes = 2 << 20;
 
+    // Fields of /proc/PID/stat, numbered as in proc(5).
+    private const int StateField = 3;
+    private const int ThreadsField = 20;
+    private const int CodeStartField = 26;
+    private const int EnvironmentStartField = 50;
+    private const int EnvironmentEndField = 51;
+    private const int WaitStatusField = 52;
+
     /// <summary>Identifies this boot of this host. Process ids and unflushed files mean nothing in another.</summary>
     internal static string BootId => field ??= File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
@@ -24,77 +32,33 @@ internal static class ProcessTable
 
     /// <summary>The other processes for which <see cref="HasVariable"/> is true.</summary>
     internal static IEnumerable<int> WithVariable(string start, params string[] without) =>
-        All().Where(pid => HasVariable(pid, start, without));
+        All().Where(pid => HasVariable(pid, start, without) == true);
 
     /// <summary>A process's children, including adopted orphans.</summary>
-    internal static IEnumerable<int> ChildrenOf(int pid)
-    {
-        try
-        {
-            return
-            [
-                .. Directory.EnumerateDirectories($"/proc/{pid}/task")
-                    .SelectMany(thread => (ProcFile.Read($"{thread}/children") ?? "").Split(
-                        ' ', StringSplitOptions.RemoveEmptyEntries))
-                    .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
-            ];
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
+    internal static IEnumerable<int> ChildrenOf(int pid) =>
+    [
+        .. ThreadsOf(pid)
+            .SelectMany(thread => (ProcFile.Read($"{thread}/children") ?? "").Split(
+                ' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
+    ];
 
     /// <summary>
     /// Whether a process has an environment entry with the prefix <paramref name="start"/> and none with
-    /// <paramref name="without"/>.
+    /// <paramref name="without"/>. Null if that is not known yet, because the process is in exec or is exiting.
     /// </summary>
-    internal static bool HasVariable(int pid, string start, params string[] without)
+    internal static bool? HasVariable(int pid, string start, params string[] without)
     {
-        if (pid == Environment.ProcessId || ProcessStat.Read(pid) is not { IsDead: false })
-        {
-            return false;
-        }
-
-        try
-        {
-            // Use a single read: an exec between two reads would truncate the result.
-            using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(MaxEnvironmentBytes);
-            using SafeFileHandle file = File.OpenHandle($"/proc/{pid}/environ");
-            Span<byte> bytes = buffer.Memory.Span;
-            string variables = $"\0{Encoding.UTF8.GetString(bytes[..RandomAccess.Read(file, bytes, 0)])}";
-            return variables.Contains($"\0{start}", StringComparison.Ordinal)
-                && !without.Any(other => variables.Contains($"\0{other}", StringComparison.Ordinal));
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>Whether a process has no command line, because it is in exec or is exiting.</summary>
-    internal static bool IsBetweenPrograms(int pid)
-    {
-        try
-        {
-            return File.ReadAllBytes($"/proc/{pid}/cmdline").Length == 0;
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        string? variables = pid == Environment.ProcessId ? "" : EnvironmentOf(pid);
+        return variables is null ? null : variables.Contains($"\0{start}", StringComparison.Ordinal)
+            && !without.Any(other => variables.Contains($"\0{other}", StringComparison.Ordinal));
     }
 
     /// <summary>A process's command name; empty if it has gone.</summary>
     internal static string NameOf(int pid) => ProcFile.Read($"/proc/{pid}/comm")?.TrimEnd() ?? "";
 
     /// <summary>Whether a process that is not reaped yet ended with a signal or an exit code other than 0.</summary>
-    internal static bool HasFailed(int pid)
-    {
-        // The wait status is field 52, and the fields after the name begin with the third.
-        string text = ProcFile.Read($"/proc/{pid}/stat") ?? "";
-        return text[(text.LastIndexOf(')') + 1)..].Trim().Split(' ').ElementAtOrDefault(52 - 3) is not (null or "0");
-    }
+    internal static bool HasFailed(int pid) => StatusOf(pid).ElementAtOrDefault(WaitStatusField) is not (null or "0");
 
     /// <summary>A process's open files; none if it has gone or may not be inspected.</summary>
     internal static List<(string Descriptor, string Path, bool IsWritable)> OpenFilesOf(int pid)
@@ -117,6 +81,66 @@ internal static class ProcessTable
         }
 
         return files;
+    }
+
+    // Each entry follows a NUL. Empty if the process has none, has gone or may not be inspected; null if not known yet.
+    private static string? EnvironmentOf(int pid)
+    {
+        if (ReadEnvironment($"/proc/{pid}") is [_, ..] variables)
+        {
+            return variables;
+        }
+
+        string[] status = StatusOf(pid);
+        if (status.Length <= EnvironmentEndField)
+        {
+            return "";
+        }
+
+        if (status[StateField] is "Z" or "X")
+        {
+            // Only the main thread may have exited, or another is taking its place by exec.
+            return status[ThreadsField] is "0" or "1" ? ""
+                : ThreadsOf(pid).Select(ReadEnvironment).FirstOrDefault(one => one.Length > 0);
+        }
+
+        // The code's address is 0 until an exec is complete, and during the exit. If there is an environment by now,
+        // the read has met an exec. A process that may not be inspected shows the address 1 and no environment.
+        return status[CodeStartField] != "0" && status[EnvironmentStartField] == status[EnvironmentEndField]
+            ? "" : null;
+    }
+
+    private static string ReadEnvironment(string folder)
+    {
+        try
+        {
+            // Use a single read: an exec between two reads would truncate the result.
+            using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(MaxEnvironmentBytes);
+            using SafeFileHandle file = File.OpenHandle($"{folder}/environ");
+            Span<byte> bytes = buffer.Memory.Span;
+            int length = RandomAccess.Read(file, bytes, 0);
+            return length == 0 ? "" : $"\0{Encoding.UTF8.GetString(bytes[..length])}";
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    // Indexed by field number. The name may contain anything, so the fields up to it are left empty.
+    private static string[] StatusOf(int pid) => ProcFile.Read($"/proc/{pid}/stat") is [_, ..] text
+        ? ["", "", .. text[(text.LastIndexOf(')') + 1)..].TrimEnd().Split(' ')] : [];
+
+    private static string[] ThreadsOf(int pid)
+    {
+        try
+        {
+            return Directory.GetDirectories($"/proc/{pid}/task");
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
     }
 
     private static IEnumerable<int> All()

@@ -81,6 +81,39 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         Assert.Equal("late\n", site.Read($"campaigns/{order.Activity.Campaign}/job/o[1]"));
     }
 
+    [Theory]
+    [InlineData(ElusiveWriters.Execs, ElusiveWriters.Rounds)]
+    [InlineData(ElusiveWriters.Forks, ElusiveWriters.Rounds)]
+    [InlineData(ElusiveWriters.ForksForSeconds, 1)]
+    public async Task A_job_waits_for_a_writer_that_keeps_changing_its_program_or_its_process(string writer, int rounds)
+    {
+        TestSite site = _net.Add("alpha");
+        for (int round = 0; round < rounds; round++)
+        {
+            RunOrder order = Orders.Single(
+                Job("lsf", $"exec > o; echo 1; {writer}") with { Outputs = [DataRef.Parse("o")] });
+
+            await site.Succeed(order);
+
+            Assert.Equal("1\n2\n", site.Read($"campaigns/{order.Activity.Campaign}/job/o"));
+        }
+    }
+
+    [RequiresTool("perl")]
+    public async Task A_job_does_not_wait_for_a_stranger_that_has_overwritten_its_environment()
+    {
+        // It looks like the reader of a closed pipe, and ends when the test removes the file.
+        string flag = _tools.Write("flag", "");
+        string stranger = $"env -i A=1 perl -e '$0 = \"x\" x 999; $| = 1; print 1; sleep 1 while -e \"{flag}\"'";
+        RunOrder order = Orders.Single(
+            Job("lsf", $"true | {stranger} > ready & until [ -s ready ]; do sleep 0.01; done; touch o") with
+            {
+                Outputs = [DataRef.Parse("o")],
+            });
+
+        Assert.Equal("", Assert.IsType<ActivityOutcome.Succeeded>(await _net.Add("alpha").Start(order)).Warning);
+    }
+
     [Fact]
     public async Task An_output_that_never_appears_is_missing_after_the_wait()
     {

@@ -32,7 +32,31 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     [InlineData("exec > d/out; echo 1; { sleep 0.2; echo 2; } &")]
     [InlineData("exec > d/out; echo 1; setsid sh -c 'sleep 0.2; echo 2' &")]
     [InlineData($"sleep 300 & echo 1 > >({Late} > d/out)")]
+    [InlineData($"exec > d/out; echo 1; {ElusiveWriters.ForksForSeconds}")]
     public Task A_writer_is_waited_for(string line) => AssertWholeAsync(Bash(line));
+
+    [Theory]
+    [InlineData(ElusiveWriters.Execs)]
+    [InlineData(ElusiveWriters.Forks)]
+    public async Task So_is_a_writer_that_keeps_changing_its_program_or_its_process(string writer)
+    {
+        for (int round = 0; round < ElusiveWriters.Rounds; round++)
+        {
+            await AssertWholeAsync(Bash($"exec > d/out; echo 1; {writer}"));
+        }
+    }
+
+    [RequiresTool("bwrap")]
+    public async Task So_is_such_a_writer_in_an_enclosure()
+    {
+        for (int round = 0; round < ElusiveWriters.Rounds; round++)
+        {
+            using TempFolder folder = new();
+
+            Assert.Equal((0, ""), await RunEnclosedAsync(folder, $"exec > out; echo 1; {ElusiveWriters.Forks}", 60));
+            Assert.Equal("1\n2\n", File.ReadAllText(folder.Below("out")));
+        }
+    }
 
     [Fact]
     [Trait("Tier", "Full")]
@@ -165,11 +189,22 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     {
         Skip.If(RequiresToolAttribute.GetSkipReason("bwrap") is not null, RequiresToolAttribute.GetSkipReason("bwrap"));
         using TempFolder folder = new();
+
+        (int actual, string errors) = await RunEnclosedAsync(folder, line, minWaitSeconds: 1);
+
+        Assert.Equal((exitCode, exitCode == 0), (actual, Directory.Exists(folder.Below("killed"))));
+        Assert.Equal(exitCode == 1, errors.Contains("end the script with 'wait'", StringComparison.Ordinal));
+    }
+
+    private static async Task<(int ExitCode, string Errors)> RunEnclosedAsync(
+        TempFolder folder, string line, int minWaitSeconds)
+    {
         ProcessStartInfo start = new(
             "bwrap",
             [
                 "--unshare-all", "--die-with-parent", "--bind", "/", "/", "--dev", "/dev", "--proc", "/proc",
-                "sh", "-c", EnclosedWriters.ScriptOf(["*/out"], "1", folder.Below("killed"), forwardsSignals: true, 1),
+                "sh", "-c",
+                EnclosedWriters.ScriptOf(["*/out"], "1", folder.Below("killed"), forwardsSignals: true, minWaitSeconds),
                 "swarm",
                 "sh", "-c", line,
             ])
@@ -184,9 +219,7 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         Assert.True(await Task.Run(() => enclosure.Start() && enclosure.WaitForExit(TimeSpan.FromMinutes(2))));
         string errors = await enclosure.StandardError.ReadToEndAsync();
         await enclosure.WaitForExitAsync();
-
-        Assert.Equal((exitCode, exitCode == 0), (enclosure.ExitCode, Directory.Exists(folder.Below("killed"))));
-        Assert.Equal(exitCode == 1, errors.Contains("end the script with 'wait'", StringComparison.Ordinal));
+        return (enclosure.ExitCode, errors);
     }
 
     private static ActivitySpec Bash(string line) => Orders.Spec("shell", ["bash", "-c", $"mkdir d; {line}"], "d");

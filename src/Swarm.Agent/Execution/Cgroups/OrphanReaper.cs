@@ -12,6 +12,7 @@ namespace Swarm.Agent.Execution.Cgroups;
 internal sealed class OrphanReaper(TimeProvider time)
 {
     private const int MaxPolls = 100;
+    private const int MaxReads = 16;
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly string s_ours = $"/proc/self/task/{Environment.ProcessId}/children";
@@ -35,46 +36,62 @@ internal sealed class OrphanReaper(TimeProvider time)
         s_list >= 0 && Read().All(pid => MemoryMonitor.Has(pid) || SignalWitness.Has(pid));
 
     /// <summary>Reaps the orphans that have exited, and kills none.</summary>
-    internal static void ReapDead() => KillOnce(null);
+    internal static void ReapDead() => Find((_, _) => false);
 
     /// <summary>The orphans in a program's session, and those of its attempt that made their own.</summary>
-    internal static IEnumerable<int> LeftBy(int program, string runFolder) => Read().Where(
-        pid => !MemoryMonitor.Has(pid) && !SignalWitness.Has(pid) && ProcessStat.Read(pid) is { } seen
-            && (seen.Session == program || (!MemoryMonitor.Has(seen.Session) && IsOf(runFolder, pid))));
+    internal static Orphans LeftBy(int program, string runFolder) => Find((pid, session) =>
+        session == program ? true : MemoryMonitor.Has(session) ? false : IsOf(runFolder, pid));
 
-    // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
-    // session, except for the broker.
-    private static bool KillOnce(string? runFolder)
+    // Returns whether any may be left.
+    private static bool KillOnce(string runFolder)
     {
-        bool any = false;
-        foreach (int pid in Read())
+        Orphans orphans = Find((pid, _) => IsOf(runFolder, pid));
+        foreach (int pid in orphans.Members)
         {
-            if (MemoryMonitor.Has(pid) || ConmonProcess.Has(pid) || SignalWitness.Has(pid)
-                || ProcessStat.Read(pid) is not { } seen || seen.Session == s_session)
+            _ = Libc.Kill(pid, Libc.SignalKill);
+        }
+
+        return !orphans.IsEmpty;
+    }
+
+    // Sorts the live orphans by a test of their id and session, which gives null for "not known yet", and reaps the
+    // dead. An orphan may fork and exit before it is examined, so the list is read until it shows no new process.
+    private static Orphans Find(Func<int, int, bool?> isMember)
+    {
+        (List<int> members, List<int> undecided, HashSet<int> listed) = ([], [], []);
+        for (int read = 0; read < MaxReads; read++)
+        {
+            // Orphans become children of the main thread. Programs that we started are registered.
+            int[] added =
+                [.. Read().Where(pid => !MemoryMonitor.Has(pid) && !SignalWitness.Has(pid) && listed.Add(pid))];
+            if (added.Length == 0)
             {
-                continue;
+                return new Orphans(members, undecided, IsComplete: true);
             }
 
-            if (seen.IsDead)
+            foreach (int pid in added)
             {
-                _ = HostProgram.HasStarted(pid, seen.Start) ? 0 : Libc.WaitPid(pid, out _, Libc.DoNotWait);
-            }
-            else if (runFolder is not null && IsOf(runFolder, pid))
-            {
-                _ = Libc.Kill(pid, Libc.SignalKill);
-                any = true;
-            }
-            else if (runFolder is not null)
-            {
-                // A process in the middle of exec shows no environment, so check again.
-                any |= ProcessTable.IsBetweenPrograms(pid) || IsOf(runFolder, pid);
+                // Helper tools are in our session, except for the broker.
+                if (ConmonProcess.Has(pid) || ProcessStat.Read(pid) is not { } seen || seen.Session == s_session)
+                {
+                    continue;
+                }
+
+                if (seen.IsGone)
+                {
+                    _ = HostProgram.HasStarted(pid, seen.Start) ? 0 : Libc.WaitPid(pid, out _, Libc.DoNotWait);
+                }
+                else if (isMember(pid, seen.Session) is not false and var answer)
+                {
+                    (answer is null ? undecided : members).Add(pid);
+                }
             }
         }
 
-        return any;
+        return new Orphans(members, undecided, IsComplete: false);
     }
 
-    private static bool IsOf(string runFolder, int pid) => ProcessTable.HasVariable(
+    private static bool? IsOf(string runFolder, int pid) => ProcessTable.HasVariable(
         pid, $"{RunEnvironment.WorkingDirVariable}={runFolder}/", without: $"{RunEnvironment.JobVariable}=");
 
     // If the kernel lacks this file, the sweep at the next start finds them.

@@ -107,7 +107,8 @@ internal static partial class EnclosedWriters
         swarm_give_up() { mkdir {{JobEnclosure.Quote(mark)}} 2>/dev/null; exit 0; }
         swarm_look() {
           swarm_left= swarm_writing= swarm_streamed= swarm_draining=
-          for process in /proc/[0-9]*; do
+          set -- /proc/[0-9]*; swarm_listed=$*
+          for process do
             case $process in /proc/1|/proc/$$) continue ;; esac
             [ -e $process/cwd ] || continue
             swarm_left=yes files=
@@ -123,6 +124,10 @@ internal static partial class EnclosedWriters
             done
             [ "$files" ] && swarm_writes $files && swarm_writing=yes
           done
+
+          # A process may have forked and exited before its turn.
+          set -- /proc/[0-9]*
+          [ "$*" = "$swarm_listed" ] || swarm_left=yes
         }
         swarm_clock; swarm_began=$swarm_now
         {{(forwardsSignals ? RunForwarding : Run)}}
@@ -131,16 +136,14 @@ internal static partial class EnclosedWriters
         [ $swarm_code = 0 ] && [ $PPID -le 1 ] && [ -r /proc/uptime ] || exit $swarm_code
         trap 'exit 143' TERM
         PATH=$PATH:/usr/bin:/bin
-        swarm_clock; swarm_seen=$swarm_now swarm_limit=$((swarm_now - swarm_began)) swarm_first= swarm_gone=
+        swarm_clock; swarm_seen=$swarm_now swarm_limit=$((swarm_now - swarm_began)) swarm_first=
         [ $swarm_limit -gt {{minWaitSeconds}} ] || swarm_limit={{minWaitSeconds}}
         swarm_limit=$((swarm_now + swarm_limit))
         while :; do
           swarm_look
           swarm_clock
-
-          # One look can miss a process that starts or ends meanwhile.
-          [ "$swarm_left" ] || { [ "$swarm_gone" ] && exit 0; swarm_gone=yes; continue; }
-          swarm_gone= swarm_first=${swarm_first:-$swarm_streamed}
+          [ "$swarm_left" ] || exit 0
+          swarm_first=${swarm_first:-$swarm_streamed}
           [ "$swarm_writing$swarm_streamed$swarm_draining" ] && swarm_seen=$swarm_now
           [ $((swarm_now - swarm_seen)) -gt 2 ] && swarm_give_up
           if [ $swarm_now -gt $swarm_limit ]; then

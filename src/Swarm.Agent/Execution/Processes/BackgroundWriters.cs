@@ -45,34 +45,37 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
     internal async ValueTask<string?> WaitAsync(
         int program, TimeSpan ran, TimeSpan? limit, CancellationToken cancellationToken)
     {
-        List<int> left = LeftBy(program);
-        if (left.Count == 0 || ProcessTable.HasFailed(program))
+        Orphans orphans = OrphanReaper.LeftBy(program, runFolder);
+        if (orphans.IsEmpty || ProcessTable.HasFailed(program))
         {
             return null;
         }
 
         long start = time.GetTimestamp();
         TimeSpan lastWrite = TimeSpan.Zero;
-        bool wasIdle = false;
+        List<int>? idle = null;
         string[] streams = [.. Streams()];
         long streamBytes = SizeOf(streams);
         int busyPolls = 0;
         for (int poll = 1; ; poll++)
         {
+            List<int> members = WithDescendants(orphans.Members);
+            List<int> left = [.. members, .. WithDescendants(orphans.Undecided)];
             (string? writing, bool isDraining) = Inspect(left, []);
             bool isRunning = left.Any(IsRunning);
             busyPolls += isRunning ? 1 : 0;
             TimeSpan waited = time.GetElapsedTime(start);
             lastWrite = writing is null ? lastWrite : waited;
             bool isOver = ran + waited > limit || (waited > MinWait && waited > ran);
-            bool mayWrite = isDraining || (isRunning && waited - lastWrite <= s_settleTime);
-            bool isIdle = writing is null && (!mayWrite || isOver);
 
-            // One look can miss a process that starts or ends meanwhile.
-            if ((isIdle && wasIdle) || (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes
+            // One look can miss a process that starts or ends meanwhile, so a second must find no new one.
+            bool isChanging = !orphans.IsCertain || (idle is not null && left.Except(idle).Any());
+            bool mayWrite = isDraining || ((isRunning || isChanging) && waited - lastWrite <= s_settleTime);
+            bool isIdle = writing is null && (!mayWrite || isOver);
+            if ((isIdle && idle is not null) || (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes
                 && Inspect(left, streams) is (null, _)))
             {
-                Killed = left.Where(IsAlive).Select(ProcessTable.NameOf)
+                Killed = members.Where(IsAlive).Select(ProcessTable.NameOf)
                     .LastOrDefault(name => name is not ("" or SandboxInit)) ?? Killed;
                 return null;
             }
@@ -89,9 +92,9 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
                     + "process before the script ends";
             }
 
-            wasIdle = isIdle;
+            idle = isIdle ? left : null;
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(poll, MaxPauseMillis)), time, cancellationToken);
-            left = LeftBy(program);
+            orphans = OrphanReaper.LeftBy(program, runFolder);
         }
     }
 
@@ -102,9 +105,9 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
 
     private static bool IsAlive(int pid) => ProcessStat.Read(pid) is { State: not ('Z' or 'X') };
 
-    private List<int> LeftBy(int program)
+    private static List<int> WithDescendants(IReadOnlyList<int> processes)
     {
-        List<int> left = [.. OrphanReaper.LeftBy(program, runFolder)];
+        List<int> left = [.. processes];
         for (int i = 0; i < left.Count && left.Count < MaxProcesses; i++)
         {
             left.AddRange(ProcessTable.ChildrenOf(left[i]));

@@ -78,7 +78,7 @@ internal sealed class FunctionHost : IDisposable
         {
             await Task.WhenAny(answer, _ended)
                 .WaitAsync(ProcessRunner.WaitFor(call.TimeLimit), _runner.Time, cancellationToken);
-            hasOrphans = OrphanReaper.LeftBy(child.Pid, call.WorkingDirectory).Any();
+            hasOrphans = !OrphanReaper.LeftBy(child.Pid, call.WorkingDirectory).IsEmpty;
             unfinished = writers is null || !answer.IsCompleted ? null : await writers.WaitAsync(
                 child.Pid, _runner.Time.GetElapsedTime(start), call.TimeLimit, cancellationToken);
         }
