@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
@@ -51,6 +52,33 @@ public sealed class RelayTests : TlsTestBase
     }
 
     [Fact]
+    public async Task What_an_agent_sends_before_it_closes_a_connection_reaches_the_caller()
+    {
+        byte[] content = RandomNumberGenerator.GetBytes(500_000);
+        using TcpListener own = new(IPAddress.Loopback, 0);
+        own.Start();
+        await using PeerNode hub = await HubAsync("alice");
+        await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
+        await using RelayClient tunnels = Tunnels(alice, hub, ((IPEndPoint)own.LocalEndpoint).Port);
+        for (int round = 0; round < 20; round++)
+        {
+            using TcpClient caller = new();
+            await caller.ConnectAsync(IPAddress.Loopback, _port, Ct);
+            using MemoryStream received = new();
+            Task reading = caller.GetStream().CopyToAsync(received, Ct);
+            using (TcpClient called = await own.AcceptTcpClientAsync(Ct))
+            {
+                await called.GetStream().WriteAsync(content, Ct);
+            }
+
+            await reading;
+
+            Assert.Equal(content.Length, received.Length);
+            Assert.Equal(content, received.ToArray());
+        }
+    }
+
+    [Fact]
     public async Task An_agent_is_reached_again_after_its_relay_was_restarted()
     {
         PeerNode hub = await HubAsync("alice");
@@ -83,9 +111,9 @@ public sealed class RelayTests : TlsTestBase
     private async Task<PeerNode> HubAsync(string relayed, int port = 0) => await PeerNode.StartAsync(
         await _swarm.PeerAsync("hub"), port, log: _log, relayed: new RelayedAgent(AgentId.Parse(relayed), _port));
 
-    private RelayClient Tunnels(PeerNode of, PeerNode hub) => new(
+    private RelayClient Tunnels(PeerNode of, PeerNode hub, int? port = null) => new(
         hub.Endpoint,
-        new IPEndPoint(IPAddress.Loopback, of.Port),
+        new IPEndPoint(IPAddress.Loopback, port ?? of.Port),
         of.Identity.Credentials,
         TcpDialer.Direct,
         _log.CreateLogger("relay"),

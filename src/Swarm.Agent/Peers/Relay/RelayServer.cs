@@ -26,7 +26,7 @@ internal sealed class RelayServer : IAsyncDisposable
     private readonly CallerAuthenticator _callers;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
-    private readonly Dictionary<AgentId, Channel<AcceptedStream>> _tunnels = [];
+    private readonly Dictionary<AgentId, Channel<IdleTunnel>> _tunnels = [];
     private readonly List<TcpListener> _ports = [];
     private readonly TaskSet _work = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -41,7 +41,7 @@ internal sealed class RelayServer : IAsyncDisposable
         _time = time;
         foreach (RelayedAgent one in agents)
         {
-            Channel<AcceptedStream> tunnels = Channel.CreateBounded<AcceptedStream>(MaxTunnels);
+            Channel<IdleTunnel> tunnels = Channel.CreateBounded<IdleTunnel>(MaxTunnels);
             _tunnels[one.Agent] = tunnels;
             TcpListener port =
                 listen.Equals(IPAddress.IPv6Any) ? TcpListener.Create(one.Port) : new(listen, one.Port);
@@ -77,16 +77,16 @@ internal sealed class RelayServer : IAsyncDisposable
         }
 
         AgentId agent = CallerAuthenticator.AgentOf(caller);
-        if (!_tunnels.TryGetValue(agent, out Channel<AcceptedStream>? tunnels))
+        if (!_tunnels.TryGetValue(agent, out Channel<IdleTunnel>? tunnels))
         {
             Log.NotRelayed(_log, agent, address);
             return;
         }
 
         await using AcceptedStream tunnel = new(connection, usesPipes: true);
-        if (tunnels.Writer.TryWrite(tunnel))
+        using CancellationTokenRegistration closed = connection.ConnectionClosed.Register(tunnel.Dispose);
+        if (tunnels.Writer.TryWrite(new IdleTunnel(tunnel, closed)))
         {
-            using CancellationTokenRegistration closed = connection.ConnectionClosed.Register(tunnel.Dispose);
             using CancellationTokenRegistration stopping = _stopping.Token.Register(tunnel.Dispose);
             await tunnel.Released;
         }
@@ -101,7 +101,7 @@ internal sealed class RelayServer : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task ListenAsync(TcpListener port, ChannelReader<AcceptedStream> tunnels)
+    private async Task ListenAsync(TcpListener port, ChannelReader<IdleTunnel> tunnels)
     {
         while (true)
         {
@@ -124,23 +124,31 @@ internal sealed class RelayServer : IAsyncDisposable
         }
     }
 
-    private async Task ForwardAsync(Socket socket, ChannelReader<AcceptedStream> tunnels)
+    private async Task ForwardAsync(Socket socket, ChannelReader<IdleTunnel> tunnels)
     {
         socket.NoDelay = true;
         await using NetworkStream caller = new(socket, ownsSocket: true);
         using CancellationTokenSource timeout = new(s_tunnelTimeout, _time);
         using CancellationTokenSource limit =
             CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-        AcceptedStream tunnel = await tunnels.ReadAsync(limit.Token);
-        while (tunnel.Released.IsCompleted)
+        IdleTunnel idle = await tunnels.ReadAsync(limit.Token);
+        while (!idle.TryTake())
         {
-            tunnel = await tunnels.ReadAsync(limit.Token);
+            idle = await tunnels.ReadAsync(limit.Token);
         }
 
-        await using (tunnel)
-        {
-            await tunnel.WriteAsync(RelayClient.ConnectSignal, _stopping.Token);
-            await Splice.RunAsync(tunnel, caller, null, _stopping.Token);
-        }
+        await using AcceptedStream tunnel = idle.Stream;
+        await tunnel.WriteAsync(RelayClient.ConnectSignal, _stopping.Token);
+        await Splice.RunAsync(tunnel, caller, null, _stopping.Token);
+    }
+
+    /// <summary>A tunnel that waits for a caller, and is disposed of if its agent closes it meanwhile.</summary>
+    private sealed record IdleTunnel(AcceptedStream Stream, CancellationTokenRegistration OnClosed)
+    {
+        /// <summary>
+        /// False if it is closed. Otherwise the taker must read it to its end, because the web server reports a close
+        /// while the last bytes are still in its buffer.
+        /// </summary>
+        internal bool TryTake() => OnClosed.Unregister();
     }
 }
