@@ -88,7 +88,9 @@ internal sealed class DataFabric : IAsyncDisposable
         _local = new LocalFiles(options, store.Folders.Root, _guard);
         Owners = new FileOwners(store.Folders);
         EarlierOwners = new EarlierOwners(reader, store, Owners);
-        Access = new FileAccessRules(facts.Agent, options, store.Folders.Root, reader, _guard, Owners, EarlierOwners);
+        Colleagues = new ColleaguePresence(store.Folders, facts.Capabilities.Allow);
+        Access = new FileAccessRules(
+            facts.Agent, options, store.Folders.Root, reader, _guard, Owners, EarlierOwners, Colleagues);
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
@@ -129,6 +131,9 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Adds the owners of the files from before 0.5.0.</summary>
     internal EarlierOwners EarlierOwners { get; }
+
+    /// <summary>Whether the swarm has colleagues.</summary>
+    internal ColleaguePresence Colleagues { get; }
 
     /// <summary>Decides which files at those paths a colleague may read and replace.</summary>
     internal FileAccessRules Access { get; }

@@ -32,7 +32,10 @@ internal sealed class StagingServices(
     internal bool HasWaits => format.HasWaits;
 
     internal OutputPublisher Publisher { get; } =
-        new(fabric.Store, new PublicationRights(fabric.Access, fabric.Guard, fabric.Owners));
+        new(fabric.Store, new PublicationRights(fabric.Access, fabric.Guard, fabric.Owners, fabric.Colleagues));
+
+    internal EarlierModes EarlierModes =>
+        field ??= new(fabric.Store, fabric.Owners, fabric.EarlierOwners, fabric.Colleagues, Publisher.Gate, time);
 
     internal LeftoverStore Leftovers { get; } = new(fabric.Folders, time);
 

@@ -49,11 +49,21 @@ public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHe
         Assert.Equal("NOTES OF ANN\n", await FetchAsAsync("ann", "of-ann/shout/loud.txt"));
         (await GetAsAsync("ann", "of-operator/shout/loud.txt")).AssertRefused(77);
 
-        // Both published files are world-readable, and only the log says whose they are.
+        // Both files were published world-readable, and only the log says whose they are.
         Assert.Equal("published by ann\n", await FetchAsAsync("ann", "first://shared/ann.txt"));
         Assert.Equal("published by operator\n", await FetchAsAsync("bob", "first://shared/operator.txt"));
         (await GetAsAsync("bob", "first://shared/ann.txt")).AssertRefused(77);
         (await GetAsAsync("bob", UploadOf("ann"))).AssertRefused(77);
+
+        string shared = Path.Combine(swarm.Home.StateOf("first"), "data", "shared");
+        await Until.HoldsAsync(
+            () => !File.GetUnixFileMode(Path.Combine(shared, "ann.txt")).HasFlag(UnixFileMode.OtherRead),
+            TimeSpan.FromMinutes(2),
+            "the colleague's file is closed");
+        File.Move(Path.Combine(shared, "ann.txt"), Path.Combine(shared, "moved.txt"));
+        (await GetAsAsync("bob", "first://shared/moved.txt")).AssertRefused(77);
+        Assert.Equal("published by ann\n", await FetchAsync(swarm, "first://shared/moved.txt"));
+        Assert.Equal("published by operator\n", await FetchAsAsync("bob", "first://shared/operator.txt"));
 
         string UploadOf(string user) => File.ReadAllText(swarm.Home.File($"init/upload-of-{user}")).Trim();
 

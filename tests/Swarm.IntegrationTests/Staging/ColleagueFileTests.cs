@@ -1,3 +1,4 @@
+using Swarm.Agent.Platform;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Model;
@@ -134,6 +135,71 @@ public sealed class ColleagueFileTests : IAsyncLifetime
         await _holder.Succeed(Copy(s_ann, "alpha://open/x", "got"));
     }
 
+    [Theory]
+    [InlineData("*", false)]
+    [InlineData("@sandboxed", true)]
+    public async Task A_trusted_users_file_is_closed_only_where_colleagues_are_expected(string allowed, bool isClosed)
+    {
+        _net.Allow = new([new(["@founder", "@operator", allowed])]);
+        TestSite site = _net.Add("gamma");
+        CampaignOwner[] users = [s_trusted, s_operator, CampaignOwner.Local, CampaignOwner.Anonymous];
+        foreach (CampaignOwner user in users)
+        {
+            await site.Succeed(Copy(user, "alpha://open/x", $"gamma://of-{user.Name}"));
+        }
+
+        Assert.Equal([!isClosed, true, true, true], users.Select(user => IsOpen(site, $"of-{user.Name}/x")));
+    }
+
+    [Fact]
+    public async Task A_trusted_users_file_stays_closed_to_a_colleague_when_the_operator_moves_it()
+    {
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "got"));
+        await _holder.Succeed(Copy(s_trusted, "alpha://open/x", "alpha://toms"));
+        File.Move(Path.Combine(_holder.Root, "toms/x"), Path.Combine(_holder.Root, "open/moved"));
+
+        Assert.Equal(ErrorCode.NotAllowed, (await _holder.Fail(Copy(s_ann, "alpha://open/moved", "got"))).Code);
+    }
+
+    [Fact]
+    public async Task An_operators_equal_file_stays_open_when_a_trusted_user_publishes_at_its_path()
+    {
+        await _holder.Succeed(Copy(s_ann, "alpha://open/x", "got"));
+        await _holder.Succeed(Copy(s_operator, "alpha://open/x", "alpha://both"));
+        await _holder.Succeed(Copy(s_trusted, "alpha://open/x", "alpha://both"));
+
+        Assert.True(IsOpen(_holder, "both/x"));
+    }
+
+    [Fact]
+    public async Task An_earlier_file_is_closed_with_its_time_and_owner_and_its_other_links_stay_open()
+    {
+        await _holder.Succeed(Copy(s_trusted, "alpha://open/x", "alpha://toms"));
+        await _holder.Succeed(Copy(s_trusted, "alpha://open/x", "alpha://replaced"));
+        await _holder.Succeed(Copy(s_operator, "alpha://open/x", "alpha://olgas"));
+        File.Delete(Path.Combine(_holder.Root, "replaced/x"));
+        SetMode(_holder.Write("replaced/x", "by hand"), "644");
+        string toms = FileCalls.RealPath(Path.Combine(_holder.Root, "toms/x"))!;
+        Assert.True(FileCalls.TryLink(toms, Path.Combine(_holder.Root, "open/linked")));
+        Assert.True(IsOpen(_holder, "toms/x"));
+        FileStat before = FileCalls.Stat(toms, follow: false)!.Value;
+
+        foreach (string path in "toms/x replaced/x olgas/x".Split(' '))
+        {
+            await _holder.Staging.EarlierModes.CloseAsync(
+                FileCalls.RealPath(Path.Combine(_holder.Root, path))!, CancellationToken.None);
+        }
+
+        FileStat after = FileCalls.Stat(toms, follow: false)!.Value;
+        Assert.Equal(
+            [false, true, true, true],
+            "toms/x replaced/x olgas/x open/linked".Split(' ').Select(path => IsOpen(_holder, path)));
+        Assert.Equal(
+            ("open/x", before.WrittenNanos, "tom"),
+            (_holder.Read("toms/x"), after.WrittenNanos, _holder.Fabric.Owners.Find(toms, after)?.Name));
+        Assert.Equal([toms], Directory.GetFiles(Path.GetDirectoryName(toms)!));
+    }
+
     [Fact]
     public async Task A_closed_root_leaves_a_colleague_only_their_own_files()
     {
@@ -172,6 +238,9 @@ public sealed class ColleagueFileTests : IAsyncLifetime
     // A transfer puts its input into the destination, which is a folder.
     private static RunOrder Copy(CampaignOwner user, string from, string to) =>
         Orders.Single(Orders.Spec("transfer", [], to).Reads(from)) with { Owner = user };
+
+    private static bool IsOpen(TestSite site, string path) =>
+        File.GetUnixFileMode(Path.Combine(site.Root, path)).HasFlag(UnixFileMode.OtherRead);
 
     private void SetMode(string path, string octal) =>
         File.SetUnixFileMode(Path.Combine(_holder.Root, path), (UnixFileMode)Convert.ToInt32(octal, 8));

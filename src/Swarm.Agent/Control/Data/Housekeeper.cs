@@ -54,6 +54,7 @@ internal sealed class Housekeeper(
 
             // The log tells the owners of earlier files only until it forgets their campaigns.
             await TryAsync(fabric.EarlierOwners.RecordAsync, cancellationToken);
+            await TryAsync(staging.EarlierModes.CloseAllAsync, cancellationToken);
             await TryAsync(SweepAsync, cancellationToken);
             await reader.WaitAsync(core => Progress(core) != seen, s_period, cancellationToken);
         }

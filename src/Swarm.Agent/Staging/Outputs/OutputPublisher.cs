@@ -19,6 +19,9 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
     private readonly PendingFiles _pending = new();
     private readonly PathClaims _claims = new(store.Folders);
 
+    /// <summary>Held while published files are replaced.</summary>
+    internal Lock Gate => _pending.Gate;
+
     private string Root => store.Folders.Root;
 
     /// <summary>Fails an attempt before its program runs if a destination is already known to be unusable.</summary>
@@ -90,16 +93,15 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         {
             FileRights? confined =
                 await rights.RequireAsync(order, items.Select(item => item.Target), cancellationToken);
-            foreach (IGrouping<string, PublishItem> output in items
-                .Select(item => PublicationRights.Protect(item, order))
-                .GroupBy(item => item.Place, StringComparer.Ordinal))
+            foreach (IGrouping<string, PublishItem> output in
+                items.GroupBy(item => item.Place, StringComparer.Ordinal))
             {
                 current = output.Key;
                 prepared.Add(Locate(output, folders, publication));
                 PrepareFolders(prepared[^1], output, folders, publication);
             }
 
-            await PrepareFilesAsync(prepared, failed => current = failed, cancellationToken);
+            await PrepareFilesAsync(prepared, order, failed => current = failed, cancellationToken);
             await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
             YieldToNewer(prepared, firing, publication);
@@ -193,7 +195,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
     }
 
     private async ValueTask PrepareFilesAsync(
-        List<PreparedOutput> prepared, Action<string> onFailure, CancellationToken cancellationToken)
+        List<PreparedOutput> prepared, RunOrder? order, Action<string> onFailure, CancellationToken cancellationToken)
     {
         (PreparedOutput, PreparedOutput.Entry)[] files =
             [.. from output in prepared from file in output.Files where !file.Item.IsDirectory select (output, file)];
@@ -208,7 +210,9 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
                 if (output.NewFolder is not null || !await IsPublishedAsync(item, path, token))
                 {
                     file.Temporary = output.NewFolder is null ? DiskContentStore.TemporarySiblingOf(path) : path;
-                    await store.PublishAsync(DigestOf(item), file.Temporary, item.Executable, item.Mode, token);
+                    int? mode = !rights.Closes(item, order) ? item.Mode
+                        : ContentModes.Closed(item.Mode ?? store.Require(DigestOf(item), item.Executable).Facts.Mode);
+                    await store.PublishAsync(DigestOf(item), file.Temporary, item.Executable, mode, token);
                 }
             }
             catch (Exception failure) when (failure is not OperationCanceledException)

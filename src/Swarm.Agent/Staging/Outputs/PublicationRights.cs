@@ -8,15 +8,15 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>Checks that an attempt's owner may publish files, and records that those are the owner's.</summary>
-internal sealed class PublicationRights(FileAccessRules access, RealPathGuard guard, FileOwners owners)
+internal sealed class PublicationRights(
+    FileAccessRules access, RealPathGuard guard, FileOwners owners, ColleaguePresence colleagues)
 {
     /// <summary>
-    /// An item as it is published. A confined owner's file is closed to others, so that it stays closed where its
-    /// record does not apply: after a move, or at a second agent that shares the folder.
+    /// Whether a new file is closed to others. That keeps it from colleagues where its record does not apply: after a
+    /// move, or at a second agent that shares the folder.
     /// </summary>
-    internal static PublishItem Protect(PublishItem item, RunOrder? order) =>
-        order is { Owner.IsConfined: true } && IsShared(item.Target)
-            ? item with { Mode = (item.Mode ?? FileStat.OwnerReads) & ~(int)UnixFileMode.OtherRead } : item;
+    internal bool Closes(PublishItem item, RunOrder? order) => order is not null && colleagues.IsExpected
+        && FileOwner.Of(order.Owner, order.Activity.Campaign).IsPrivate && IsShared(item.Target);
 
     /// <summary>Requires that the owner may write at some paths below the root.</summary>
     /// <returns>The owner's rights; null if nothing limits them at these paths.</returns>

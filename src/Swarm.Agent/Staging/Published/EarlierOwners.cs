@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Ownership;
+using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 
@@ -32,7 +34,11 @@ internal sealed class EarlierOwners(ICoreReader reader, DiskContentStore store, 
         {
             if (!File.Exists(_mark))
             {
-                await ReadLogAsync(cancellationToken);
+                await foreach ((string, OwnedFile)[] files in ListAsync(cancellationToken))
+                {
+                    owners.Add(files);
+                }
+
                 DurableFile.Put(_mark, [], overwrite: true);
             }
 
@@ -44,17 +50,31 @@ internal sealed class EarlierOwners(ICoreReader reader, DiskContentStore store, 
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
-
-    private async Task ReadLogAsync(CancellationToken cancellationToken)
+    /// <summary>Whether the latest campaign of some user in the log is that of a colleague.</summary>
+    /// <exception cref="SwarmException">The agent is starting, or the archive cannot be read.</exception>
+    internal async Task<bool> HasColleagueAsync(CancellationToken cancellationToken)
     {
-        // Until this process is a member, it may not have read the whole log.
-        HeaderList headers = (!reader.IsRunning ? null : await reader.QueryAsync(
-            (core, _) => core.Self != default && core.Queries.View.Has(core.Self)
-                ? core.Queries.Headers.MayHaveOutputsAt(core.Self.Agent) : null,
-            cancellationToken))
-            ?? throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
+        HeaderList headers = await ReadHeadersAsync(core => core.Queries.Headers, cancellationToken);
+        foreach (CampaignHeader header in
+            headers.NewestFirst().Where(one => !one.IsDeleted).DistinctBy(one => one.Owner))
+        {
+            if (await reader.QueryAsync(
+                (core, _) => core.Queries.Find(header.Id)?.Owner.IsConfined == true, cancellationToken))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The files that this agent has published for each campaign whose owner is no operator.</summary>
+    /// <exception cref="SwarmException">The agent is starting, or the archive cannot be read.</exception>
+    internal async IAsyncEnumerable<(string RealPath, OwnedFile File)[]> ListAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        HeaderList headers =
+            await ReadHeadersAsync(core => core.Queries.Headers.MayHaveOutputsAt(core.Self.Agent), cancellationToken);
 
         // An operator's files need no record, which spares most swarms the reading of their archive.
         HashSet<string> operators = [];
@@ -74,10 +94,21 @@ internal sealed class EarlierOwners(ICoreReader reader, DiskContentStore store, 
             }
             else if (user is not null)
             {
-                owners.Add(results.SelectMany(result => FilesOf(result, FileOwner.Of(user, header.Id))));
+                yield return [.. results.SelectMany(result => FilesOf(result, FileOwner.Of(user, header.Id)))];
             }
         }
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => _turn.Dispose();
+
+    // Until this process is a member, it may not have read the whole log.
+    private async Task<HeaderList> ReadHeadersAsync(
+        Func<AgentCore, HeaderList> select, CancellationToken cancellationToken) =>
+        (!reader.IsRunning ? null : await reader.QueryAsync(
+            (core, _) => core.Self != default && core.Queries.View.Has(core.Self) ? select(core) : null,
+            cancellationToken))
+        ?? throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
 
     // A file that is not the store's own is hashed when its owner is first asked for.
     private IEnumerable<(string, OwnedFile)> FilesOf(PublishedResult result, FileOwner owner) =>

@@ -14,7 +14,8 @@ internal sealed class FileAccessRules(
     ICoreReader reader,
     RealPathGuard guard,
     FileOwners owners,
-    EarlierOwners earlier)
+    EarlierOwners earlier,
+    ColleaguePresence colleagues)
 {
     /// <summary>The rights of a user now; null if the user is not confined.</summary>
     /// <exception cref="SwarmException">The owners of earlier files are not known yet.</exception>
@@ -25,6 +26,7 @@ internal sealed class FileAccessRules(
             return null;
         }
 
+        colleagues.Note();
         await earlier.RecordAsync(cancellationToken);
         WatchedFolder[] watched = !reader.IsRunning ? [] : await reader.QueryAsync(
             (core, _) => core.Queries.Triggers.WatchesOfOthers(user).Where(one => one.Folder.Place.Agent == self.Text)

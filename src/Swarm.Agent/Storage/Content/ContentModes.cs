@@ -8,6 +8,9 @@ internal static class ContentModes
     // ---r--r--
     private const int OthersRead = 0x24;
 
+    // ------rwx
+    private const int Others = 0x7;
+
     // Assumed if the kernel does not show the umask: ----rwxrwx.
     private const int StrictUmask = 0x3f;
 
@@ -23,6 +26,9 @@ internal static class ContentModes
     /// <summary>The same for a link to a file or a copy of it.</summary>
     internal static ushort Like(string path, bool executable) =>
         Of(executable, FileCalls.Stat(path, follow: false)?.Mode ?? 0);
+
+    /// <summary>A mode without the permissions of others.</summary>
+    internal static ushort Closed(int mode) => (ushort)(mode & ~Others);
 
     /// <summary>The read permissions that a mode denies the group and others. It travels with a blob.</summary>
     internal static int MaskOf(int mode) => ~mode & OthersRead;

@@ -8,6 +8,9 @@ namespace Swarm.Agent.Storage.Ownership;
 /// <param name="Campaign">The campaign.</param>
 internal sealed record FileOwner(string Name, bool IsOperator, CampaignId Campaign)
 {
+    /// <summary>Whether colleagues must not read the files even without a record. Unsigned ones are exempt.</summary>
+    internal bool IsPrivate => !IsOperator && Name.Length > 0;
+
     internal static FileOwner Of(CampaignOwner user, CampaignId campaign) =>
         new(user.Name, user.IsInGroup(CampaignOwner.Operators), campaign);
 }

@@ -30,6 +30,24 @@ internal sealed class FileOwners(AgentFolders folders)
     /// <exception cref="IOException">The journal or the file cannot be read.</exception>
     internal FileOwner? Find(string realPath, FileStat stat) => FindVersion(realPath, stat)?.Owner;
 
+    /// <summary>The same with the whole record.</summary>
+    internal OwnedFile? FindVersion(string realPath, FileStat stat)
+    {
+        if (!stat.IsFile || Locate(realPath) is not var (journal, key))
+        {
+            return null;
+        }
+
+        OwnedFile[] versions;
+        lock (_gate)
+        {
+            versions = [.. Load(journal).GetValueOrDefault(key, []).Where(one => one.SizeBytes == stat.SizeBytes)];
+        }
+
+        return versions.LastOrDefault(one => one.IsUntouched(stat))
+            ?? versions.LastOrDefault(one => one.Content == Hash(realPath, key, stat));
+    }
+
     /// <summary>The record of a file if a campaign of a user's trigger published it; otherwise null.</summary>
     /// <exception cref="IOException">The journal cannot be read.</exception>
     internal OwnedFile? FindOfTrigger(string realPath, FileStat stat, string trigger, string user)
@@ -78,23 +96,6 @@ internal sealed class FileOwners(AgentFolders folders)
 
     private static byte[] Encode(IEnumerable<(Digest Key, OwnedFile File)> files) =>
         Encoding.UTF8.GetBytes(string.Concat(files.Select(one => one.File.Format(one.Key))));
-
-    private OwnedFile? FindVersion(string realPath, FileStat stat)
-    {
-        if (!stat.IsFile || Locate(realPath) is not var (journal, key))
-        {
-            return null;
-        }
-
-        OwnedFile[] versions;
-        lock (_gate)
-        {
-            versions = [.. Load(journal).GetValueOrDefault(key, []).Where(one => one.SizeBytes == stat.SizeBytes)];
-        }
-
-        return versions.LastOrDefault(one => one.IsUntouched(stat))
-            ?? versions.LastOrDefault(one => one.Content == Hash(realPath, key, stat));
-    }
 
     // The paths are relative, so that the records survive a move of the root.
     private (string Journal, Digest Key)? Locate(string realPath)
