@@ -210,7 +210,7 @@ public sealed partial class CoreQueries
             && other.Activities[kept.Index].State == ActivityState.Queued)
         {
             yield return "this agent has reserved memory or GPUs for " + (other == campaign && kept.Index == index
-                ? "it, and waits for running activities to release them"
+                ? "it, and waits for running activities to free them"
                 : $"{QueueExplainer.NameOf(other, kept.Index, campaign)}, and starts only work that does not delay it");
         }
     }
