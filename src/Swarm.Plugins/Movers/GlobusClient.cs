@@ -94,8 +94,7 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         string[] wanted = [.. scopes.Select(scope => scope?.ToString() ?? "")];
         if (requested.IsSupersetOf(wanted))
         {
-            throw new SwarmException(
-                ErrorCode.NotAllowed,
+            throw Denied(
                 $"Globus requires a consent that this agent cannot give ({problem}): let an administrator of the "
                 + $"collection allow {options.ClientId}@clients.auth.globus.org there, for {string.Join(' ', wanted)}"
                 + ", or use a guest collection that is shared with that identity");
@@ -105,14 +104,15 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         _tokens.AddScopes(wanted);
     }
 
+    private static SwarmException Denied(string message) =>
+        new(ErrorCode.NotAllowed, message) { Facts = StatusFacts.Of(StatusCause.AccessDenied) };
+
     private static SwarmException Refused(GlobusResponse answer) => answer.Status switch
     {
         404 => new SwarmException(ErrorCode.InputMissing, $"Globus cannot find the path ({answer.Problem})"),
         401 => new SwarmException(
             ErrorCode.PeerRefused, $"Globus rejects this agent's tokens ({answer.Problem}); see movers.globus"),
-        403 => new SwarmException(
-            ErrorCode.NotAllowed,
-            $"Globus denies access ({answer.Problem}); ask the collection's owner for permission"),
+        403 => Denied($"Globus denies access ({answer.Problem}); ask the collection's owner for permission"),
         _ when answer.Body.Text("code") == "ExternalError.DirListingFailed.SizeLimit" => new SwarmException(
             ErrorCode.BadReference,
             $"a folder is too large for Globus to list ({answer.Problem}); name its files, or pack it"),

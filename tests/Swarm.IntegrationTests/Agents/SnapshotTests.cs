@@ -184,7 +184,7 @@ public sealed class SnapshotTests : IDisposable
             await Assert.ThrowsAsync<SwarmException>(async () => await log.ReadAsync(1, Ct).FirstAsync());
 
         Assert.Equal(ErrorCode.NotReady, failure.Code);
-        Assert.Contains("it continues from a checkpoint", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("it continues from a snapshot", failure.Message, StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server")]
