@@ -52,6 +52,38 @@ public sealed class FunctionMeaningTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_function_has_the_time_zone_of_the_program_also_where_its_host_knows_none()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            Environment.SetEnvironmentVariable("TZ", "Australia/Adelaide");
+            TimeZoneInfo.ClearCachedData();
+            var c = new Swarm.Sdk.Campaign("zone");
+            var day = new DateTime(2027, 1, 4, 0, 0, 0, DateTimeKind.Local);
+            var known = c.Step("known").Call(Describe, day);
+            var unknown = c.Step("unknown").Map([day, day], Describe).Configure(a => a.Env("TZDIR", "/none"));
+            var chosen = c.Step("chosen").Call(d => d.Hour, day).Configure(a => a.Env("TZ", "UTC"));
+            await c.DispatchAsync();
+            foreach (var (text, later) in (await unknown).Append(await known))
+            {
+                Console.WriteLine($"= {text} {later:s}");
+            }
+
+            Console.WriteLine($"= {await chosen}");
+
+            static (string, DateTime) Describe(DateTime d) => ($"{d:s} {d.ToUniversalTime():s}", d.AddMonths(6));
+            """, "--local");
+
+        result.AssertSuccess();
+        Assert.Equal(
+            [.. Enumerable.Repeat("= 2027-01-04T00:00:00 2027-01-03T13:30:00 2027-07-04T00:00:00", 3), "= 13"],
+            LinesOf(result));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
         await using TestHome home = new();

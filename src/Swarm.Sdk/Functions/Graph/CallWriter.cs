@@ -12,6 +12,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems);
+    private LocalZone? _zone;
 
     /// <param name="activity">The activity.</param>
     /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
@@ -31,6 +32,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
             .Env(FunctionCalls.ArgumentsVariable,
                 TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())])))
             .Reads(WithoutNested([.. all.SelectMany(one => one.Inputs).Distinct()]));
+        (_zone ??= new()).AddTo(activity);
         foreach (string item in all.SelectMany(one => one.Items))
         {
             activity.Env(ItemMentions.VariableOf(item), item);

@@ -99,6 +99,7 @@ internal sealed partial class CallRun
 
     private void Run()
     {
+        LocalZone.Adopt(_code.Folder);
         JsonElement call = Variable(FunctionCalls.CallVariable);
         JsonElement[] arguments = [.. Variable(FunctionCalls.ArgumentsVariable).EnumerateArray()];
         CallMode mode = Enum.Parse<CallMode>(call.GetProperty("mode").GetString()!);

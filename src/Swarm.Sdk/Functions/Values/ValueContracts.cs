@@ -31,7 +31,15 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         MaxDepth = MaxDepth,
-        Converters = { new JsonStringEnumConverter(), new ArrayConverter(), new FileConverter(), new CodeConverter() },
+        Converters =
+        {
+            new TextConverter<string>(JsonMetadataServices.StringConverter!),
+            new TextConverter<char>(JsonMetadataServices.CharConverter),
+            new EnumConverter(),
+            new ArrayConverter(),
+            new FileConverter(),
+            new CodeConverter(),
+        },
     };
 
     /// <summary>The options for JSON that is serialized already.</summary>
@@ -84,8 +92,9 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
             throw Refusal(type, "declare the type that it has");
         }
 
-        // Their one field is only the first element.
-        if (type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute)))
+        // Their fields are only their first elements.
+        if (type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute))
+            || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(System.Numerics.Vector<>)))
         {
             throw Refusal(type, "use an array");
         }
@@ -167,11 +176,16 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
 
     private static void RequireDefaultComparer(object collection)
     {
-        if (collection.GetType() is { Name: "ReadOnlyDictionary`2" or "ReadOnlySet`1" } wrapper)
+        // A view searches with the comparer of the collection that it shows.
+        if (collection.GetType() is { Name: "ReadOnlyDictionary`2" or "ReadOnlySet`1" or "KeyCollection" } view)
         {
-            RequireDefaultComparer(wrapper.GetProperty(
-                wrapper.Name["ReadOnly".Length..^2], BindingFlags.Instance | BindingFlags.NonPublic)!
-                .GetValue(collection)!);
+            foreach (System.Collections.IEnumerable shown in view
+                .GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
+                .Where(field => field.FieldType.DeclaringType != view.GetGenericTypeDefinition())
+                .Select(field => field.GetValue(collection)).OfType<System.Collections.IEnumerable>())
+            {
+                RequireDefaultComparer(shown);
+            }
         }
 
         object? comparer = s_comparers

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Numerics;
 using Swarm.Sdk.Functions.Hosting;
 using Swarm.Sdk.Functions.Values;
@@ -10,6 +11,16 @@ namespace Swarm.UnitTests.Sdk.Functions;
 public sealed class ValueTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("values-").FullName;
+
+    [Flags]
+    private enum Allele
+    {
+        None = 0,
+        R = 1,
+#pragma warning disable IDE1006, SA1300 // The case is what is tested.
+        r = 2,
+#pragma warning restore IDE1006, SA1300
+    }
 
     private interface IShape;
 
@@ -28,6 +39,27 @@ public sealed class ValueTests : IDisposable
         Assert.Equal((BigInteger.Pow(7, 70), new Complex(1, double.NaN)),
             Send((BigInteger.Pow(7, 70), new Complex(1, double.NaN))));
         Assert.Null(Send<int?>(null));
+    }
+
+    [Fact]
+    public void Flags_that_differ_only_in_case_stay_apart()
+    {
+        Allele[] all = [Allele.None, Allele.R, Allele.r, Allele.R | Allele.r, (Allele)8];
+
+        Assert.Equal(all, Send(all));
+        Assert.Equal(all, Send(all.ToDictionary(one => one, _ => 0)).Keys);
+    }
+
+    [Fact]
+    public void Half_of_a_character_is_refused()
+    {
+        const string Whole = "a😀😀";
+
+        Assert.Equal([Whole], Send(new Dictionary<string, char> { [Whole] = 'ü' }).Keys);
+        Assert.Contains("half of a character (U+D83D)", Refusal(Whole[..4]));
+        Assert.Contains("half of a character", Refusal(new Dictionary<string, int> { [Whole[2..]] = 1 }));
+        Assert.Contains("half of a character", Refusal(Whole.ToList()));
+        Assert.Contains("half of a character", Refusal(Whole.ToCharArray()));
     }
 
     [Fact]
@@ -53,6 +85,9 @@ public sealed class ValueTests : IDisposable
         Assert.Equal([0, 1], Send(Enumerable.Range(0, 2)));
         Assert.Equal([[1], []], Send<int[][]>([[1], []]));
         Assert.Equal(["a"], Send<SortedSet<string>>(["a"]));
+        Assert.Equal([0.5], Send<IEnumerable<double>>(map.Keys));
+        ReadOnlyDictionary<double, List<Circle>> view = map.AsReadOnly();
+        Assert.Equal(view.Keys, Send<IReadOnlyDictionary<double, List<Circle>>>(view).Keys);
     }
 
     [Theory]
@@ -144,6 +179,11 @@ public sealed class ValueTests : IDisposable
         Assert.Contains("Pair", Refusal(default(Pair)));
         Assert.Contains("comparer", Refusal<IReadOnlyDictionary<string, int>>(
             new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly()));
+        Assert.Contains("comparer", Refusal<IEnumerable<string>>(
+            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).Keys));
+        Assert.Contains("comparer", Refusal<IEnumerable<string>>(
+            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly().Keys));
+        Assert.Contains("Vector<Int32>", Refusal(Vector<int>.One));
         Assert.Contains("keys", Refusal(new Dictionary<(int, int), int>()));
         Assert.Contains("Named", Refusal(new Named()));
         Assert.Contains("refers to itself", Refusal(cycle));
