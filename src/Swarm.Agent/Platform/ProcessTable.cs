@@ -12,6 +12,7 @@ internal static class ProcessTable
     private const int MaxEnvironmentBytes = 2 << 20;
 
     // Fields of /proc/PID/stat, numbered as in proc(5).
+    private const int MaxLooks = 64;
     private const int StateField = 3;
     private const int ThreadsField = 20;
     private const int CodeStartField = 26;
@@ -33,6 +34,29 @@ internal static class ProcessTable
     /// <summary>The other processes for which <see cref="HasVariable"/> is true.</summary>
     internal static IEnumerable<int> WithVariable(string start, params string[] without) =>
         All().Where(pid => HasVariable(pid, start, without) == true);
+
+    /// <summary>
+    /// Kills those processes, and returns their number. One may be in exec or may fork before its turn, so undecided
+    /// and new processes get further looks.
+    /// </summary>
+    internal static int KillWithVariable(string start, params string[] without)
+    {
+        (HashSet<int> decided, int killed) = ([], 0);
+        for (int look = 0; look < MaxLooks && All().Except(decided).ToArray() is [_, ..] open; look++)
+        {
+            foreach (int pid in open)
+            {
+                if (HasVariable(pid, start, without) is { } isMember && decided.Add(pid) && isMember)
+                {
+                    killed += Libc.Kill(pid, Libc.SignalKill) == 0 ? 1 : 0;
+                }
+            }
+
+            _ = Thread.Yield();
+        }
+
+        return killed;
+    }
 
     /// <summary>A process's children, including adopted orphans.</summary>
     internal static IEnumerable<int> ChildrenOf(int pid) =>

@@ -80,6 +80,26 @@ public sealed class LeftoverSweepTests : IDisposable
     }
 
     [Fact]
+    public async Task A_process_that_keeps_changing_its_program_is_found()
+    {
+        const string Again = "[ $1 = 0 ] || exec sh -c \"$0\" \"$0\" $(($1 - 1))";
+        using PidRegistry records = new(_folders);
+        for (int round = 0; round < 20; round++)
+        {
+            ProcessStartInfo start =
+                new("sh", ["-c", $"echo ready; {Again}", Again, "20000"]) { RedirectStandardOutput = true };
+            start.Environment["SWARM_WORKINGDIR"] = Path.Combine(_folders.Runs, "campaign", "0.1", "view");
+            using Process stray = Process.Start(start)!;
+            Assert.Equal("ready", await stray.StandardOutput.ReadLineAsync());
+
+            Assert.Equal(1, await Sweep(records));
+
+            await stray.WaitForExitAsync();
+            Assert.Equal(128 + 9, stray.ExitCode);
+        }
+    }
+
+    [Fact]
     public async Task Processes_of_a_job_that_outlives_its_agent_are_not_killed()
     {
         const int Sweeps = 20;

@@ -25,35 +25,26 @@ internal sealed class LeftoverSweep(AgentFolders folders, PidRegistry records, T
     internal async ValueTask<int> RunAsync(CancellationToken cancellationToken)
     {
         List<int> groups = records.KillLeftovers();
-        List<int> strays = Strays();
-        foreach (int pid in strays)
-        {
-            _ = Libc.Kill(pid, Libc.SignalKill);
-        }
-
-        for (int poll = 0; poll < MaxPolls && (groups.Any(ProcessTable.HasLiveMember) || Strays().Count > 0); poll++)
+        string mark = $"{RunEnvironment.WorkingDirVariable}={folders.Runs}/";
+        string[] spared =
+        [
+            $"{RunEnvironment.JobVariable}=", "SWARM_WORKER=",
+            .. Kept.Select(workspace => $"{RunEnvironment.WorkingDirVariable}={workspace}/"),
+        ];
+        int ended = groups.Count + ProcessTable.KillWithVariable(mark, spared);
+        for (int poll = 0; poll < MaxPolls && IsAnyLeft(); poll++)
         {
             await Task.Delay(s_pollInterval, time, cancellationToken);
         }
 
         records.Clear();
-        int ended = groups.Count + strays.Count;
         if (ended > 0)
         {
             Log.LeftoversEnded(logger, ended);
         }
 
         return ended;
-    }
 
-    private List<int> Strays() =>
-    [
-        .. ProcessTable.WithVariable(
-            $"{RunEnvironment.WorkingDirVariable}={folders.Runs}/",
-            without:
-            [
-                $"{RunEnvironment.JobVariable}=", "SWARM_WORKER=",
-                .. Kept.Select(workspace => $"{RunEnvironment.WorkingDirVariable}={workspace}/"),
-            ]),
-    ];
+        bool IsAnyLeft() => groups.Any(ProcessTable.HasLiveMember) || ProcessTable.WithVariable(mark, spared).Any();
+    }
 }

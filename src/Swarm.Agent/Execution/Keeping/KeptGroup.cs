@@ -98,12 +98,8 @@ internal sealed class KeptGroup : IProgramGroup
 
     private ValueTask KillOrphansAsync()
     {
-        foreach (int pid in ProcessTable.WithVariable(
-            $"{RunEnvironment.WorkingDirVariable}={Settings.Folder}/", without: $"{RunEnvironment.JobVariable}="))
-        {
-            _ = Libc.Kill(pid, Libc.SignalKill);
-        }
-
+        _ = ProcessTable.KillWithVariable(
+            $"{RunEnvironment.WorkingDirVariable}={Settings.Folder}/", without: $"{RunEnvironment.JobVariable}=");
         return _link.Runner.Limits.ReleaseAsync(Confinement.None, Settings.Folder);
     }
 }
