@@ -94,6 +94,9 @@ internal sealed partial class ShellScanner
                 bool isQuoted = frame.Part == ShellPart.DoubleQuotes && !_open.ElementAt(1).IsQuoted;
                 TakeQuoted(isQuoted ? ShellPart.QuotedBackquotes : ShellPart.Backquotes, 1, '`');
                 break;
+            case ['$', '$', ..]:
+                _at += 2;
+                break;
             case ['$', '{', ..]:
                 Open(new Frame(ShellPart.Parameter, '}', frame.IsQuoted), 2);
                 break;

@@ -56,7 +56,7 @@ internal static class ItemMentions
         string Rewrite(string script)
         {
             ShellQuoting quoting = new(script);
-            return Placeholders.Any.Replace(script, match => Embed(quoting, match));
+            return quoting.Replace(Placeholders.Any, match => Embed(quoting, match), refuse);
         }
 
         string Embed(ShellQuoting quoting, Match match)

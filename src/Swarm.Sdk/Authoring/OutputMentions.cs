@@ -99,7 +99,9 @@ internal static partial class OutputMentions
             }
 
             ShellQuoting quoting = new(line);
-            return AnyMention().Replace(line, match =>
+            return quoting.Replace(AnyMention(), Embed, refuse);
+
+            string Embed(Match match)
             {
                 DataRef.Output mention = (DataRef.Output)DataRef.Parse(match.Value);
                 bool continues = line.AsSpan(match.Index + match.Length).StartsWith('/');
@@ -115,7 +117,7 @@ internal static partial class OutputMentions
                     "that needs a POSIX shell and no quoted here-document; or .Reads(...) it and use its name in the "
                     + "working directory");
                 return match.Value;
-            });
+            }
         }
 
         string VariableFor(string path)

@@ -46,9 +46,9 @@ internal sealed class ScriptBinder(Campaign campaign)
 
     private void Check(string name, ScriptText text, ScriptWord[][] words, StepValues values)
     {
-        if (text.HasUnwritableValue)
+        foreach ((string what, string remedy) in text.Problems)
         {
-            values.Refuse("a value in its quoted here-document cannot be passed as text", "unquote the delimiter");
+            values.Refuse(what, remedy);
         }
 
         if (words.Any(list => ScriptText.BytesOf(list) > ScriptText.MaxCommandBytes))

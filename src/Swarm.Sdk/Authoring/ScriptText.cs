@@ -29,13 +29,18 @@ internal sealed class ScriptText
         _outline = string.Concat(code.Select(part => part ?? "x"));
         _quoting = new ShellQuoting(_outline);
         _listCode = hasListFile ? new() : null;
-        StringBuilder text = new();
+        List<(Range Hole, string Text)> embedded = [];
         for (int i = 0; i < code.Length; i++)
         {
-            text.Append(code[i] ?? Embed(values[i]));
+            if (code[i] is null)
+            {
+                embedded.Add((_position..(_position + 1), Embed(values[i])));
+            }
+
             _position += code[i]?.Length ?? 1;
         }
 
+        string text = _quoting.Fill(embedded, (what, remedy) => Problems.Add((what, remedy)));
         if (_listCode is { Length: > 0 })
         {
             string lists = (values.Sum(BytesOf) > UsualCommandBytes ? RaiseStackLimit : "") + _listCode;
@@ -56,8 +61,8 @@ internal sealed class ScriptText
     /// <summary>The values that it takes from the environment, each with its variable.</summary>
     internal Dictionary<string, string> Variables { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a quoted here-document has a value that needs a variable.</summary>
-    internal bool HasUnwritableValue { get; private set; }
+    /// <summary>Why values cannot be passed as text, each with its remedy.</summary>
+    internal List<(string What, string Remedy)> Problems { get; } = [];
 
     /// <summary>Writes a script. If it is too long, its lists move to a file.</summary>
     /// <param name="code">The code of each part; null for a value.</param>
@@ -76,6 +81,9 @@ internal sealed class ScriptText
     // Items and mentions are replaced later, and a NUL is refused later, in the script only.
     private static bool IsFinal(ScriptWord word) => !Placeholders.Any.IsMatch(word.Text) && !word.Text.Contains('\0')
         && !word.Text.Contains("activity://", StringComparison.Ordinal);
+
+    private static bool ChangesInBackquotes(string text) => text.Contains('`') || text.EndsWith('\\')
+        || text.Contains(@"\\", StringComparison.Ordinal) || text.Contains(@"\$", StringComparison.Ordinal);
 
     private static void Define(StringBuilder code, string list, ScriptWord[] words)
     {
@@ -131,7 +139,9 @@ internal sealed class ScriptText
             return quoted;
         }
 
-        if (quoted == text || text.Length == 0 || (isOneLine && _quoting.Embed("", _position) is null))
+        bool isVerbatim = isOneLine && _quoting.Embed("", _position) is null
+            && !(ChangesInBackquotes(text) && _quoting.IsInBackquotes(_position));
+        if (quoted == text || text.Length == 0 || isVerbatim)
         {
             return text;
         }
@@ -143,7 +153,11 @@ internal sealed class ScriptText
     private string Expand(string expansion)
     {
         string? embedded = _quoting.Embed(expansion, _position);
-        HasUnwritableValue |= embedded is null;
+        if (embedded is null)
+        {
+            Problems.Add(("a value in its quoted here-document cannot be passed as text", "unquote the delimiter"));
+        }
+
         return embedded ?? "";
     }
 }

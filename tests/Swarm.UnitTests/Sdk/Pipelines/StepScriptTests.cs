@@ -94,6 +94,104 @@ public sealed class StepScriptTests : IDisposable
         Assert.Equal(Value, await OutputOfAsync((await GraphOf(campaign)).Activities[0]));
     }
 
+    [Theory]
+    [InlineData(@"printf %s \", "", "")]
+    [InlineData(@"printf %s \\", "", @"\")]
+    [InlineData(@"printf %s \\\", "", @"\")]
+    [InlineData(@"printf %s \$", "", "$")]
+    [InlineData(@"printf %s ""\", "\"", @"\")]
+    [InlineData(@"printf %s ""\$", "\"", "$")]
+    [InlineData(@"printf %s ""$\", "\"", @"$\")]
+    [InlineData(@"printf %s '\", "'", @"\")]
+    [InlineData("printf %s '$", "'", "$")]
+    [InlineData(@"printf %s $'\", "'", @"\")]
+    [InlineData("printf %s $'$", "'", "$")]
+    [InlineData(@"printf %s ""$(printf %s \", ")\"", "")]
+    [InlineData("x=$$", "; printf %s \"${x#$$}\"", "")]
+    [InlineData("x=\"$$(", ")\"; x=${x%?}; printf %s \"${x#$$}\"", "(")]
+    [InlineData("head -c -1 <<E\n\\", "\nE", @"\")]
+    [InlineData("head -c -1 <<E\n\\$", "\nE", "$")]
+    [InlineData(@"x=`printf %s \", "`; printf %s \"$x\"", "")]
+    [InlineData(@"x=`printf %s \\", "`; printf %s \"$x\"", "")]
+    [InlineData(@"x=`printf %s \\\", "`; printf %s \"$x\"", @"\")]
+    [InlineData(@"x=`printf %s ""\", "\"`; printf %s \"$x\"", @"\")]
+    [InlineData(@"x=`printf %s ""\\", "\"`; printf %s \"$x\"", @"\")]
+    [InlineData(@"x=`printf %s ""\\\", "\"`; printf %s \"$x\"", @"\")]
+    [InlineData(@"x=`printf %s ""\\$", "\"`; printf %s \"$x\"", "$")]
+    [InlineData(@"x=`y=\`printf %s \\\\", "\\`; printf %s \"$y\"`; printf %s \"$x\"", "")]
+    [InlineData(@"printf %s ""`printf %s \", "`\"", "")]
+    [InlineData(@"printf %s ""`printf %s \\\", "`\"", @"\")]
+    public async Task A_value_stays_text_after_a_backslash_or_a_dollar_sign(string before, string after, string lead)
+    {
+        foreach (string value in (string[])["a  $(echo b) *", @"\'; echo c # `echo d` """, "two\nlines", "", "k"])
+        {
+            Campaign campaign = _folder.Start();
+            campaign.Step("s").Bash($"{before:raw}{value}{after:raw}");
+
+            Assert.Equal(lead + value, await OutputOfAsync((await GraphOf(campaign)).Activities[0]));
+        }
+    }
+
+    [Theory]
+    [InlineData("printf %s $", @"\'; echo b #", "")]
+    [InlineData("printf %s $\\\n", @"a\tb", "")]
+    [InlineData(@"printf %s $\", "a b", "")]
+    [InlineData("printf %s \"$", "a b", "\"")]
+    [InlineData("printf %s \"$$$", "a b", "\"")]
+    [InlineData("printf %s \"$", "", "(echo b)\"")]
+    [InlineData("cat <<E\n$", "a b", "\nE")]
+    [InlineData(@"x=`printf %s ""\$", "a b", "\"`")]
+    [InlineData("echo \"$", "%%1.name%%", "\"")]
+    [InlineData("echo \"$", "activity://make/x", "\"")]
+    [InlineData("cat <<E\n", "E", "\necho b\nE", "choose another delimiter")]
+    [InlineData("cat <<'END'\nE", "ND", "\necho b\nEND", "choose another delimiter")]
+    [InlineData("x=`cat <<'E'\n", "`; echo b", "\nE\n`", "unquote the delimiter")]
+    public async Task A_value_that_would_become_code_is_refused(
+        string before, string value, string after, string remedy = @"remove the '$', or write '\$'")
+    {
+        Campaign campaign = _folder.Start();
+        Activity make = campaign.Step("make").Bash($"touch {Out("x")}");
+        campaign.ForEachFile("each", make.Output, (body, _) => body.Step("s").Bash($"{before:raw}{value}{after:raw}"));
+
+        Assert.Contains(remedy, await RefusalOf(campaign), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("v=1; printf %s $", "v", "", "v", "1")]
+    [InlineData("set a b; printf %s \"$", "2", "\"", "2", "b")]
+    [InlineData("printf %s $", "it's", "", @"'it'\''s'", "it's")]
+    [InlineData("printf %s \"^a$", "", "\"", "", "^a$")]
+    [InlineData(@"\", "printf", " a", "printf", "a")]
+    [InlineData(@"printf %s $'\", "t", "'", "t", "\t")]
+    [InlineData(@"printf a # $\", "b c", "", "'b c'", "a")]
+    [InlineData("cat <<'E'\n$\\", "$b c", "\nE", "$b c", "$\\$b c\n")]
+    public async Task A_backslash_or_a_dollar_sign_that_does_no_harm_keeps_its_script(
+        string before, string value, string after, string written, string output)
+    {
+        Campaign campaign = _folder.Start();
+        campaign.Step("s").Bash($"{before:raw}{value}{after:raw}");
+
+        ActivitySpec spec = (await GraphOf(campaign)).Activities[0];
+
+        Assert.Equal((before + written + after, output), (ScriptOf(spec), await OutputOfAsync(spec)));
+    }
+
+    [Fact]
+    public async Task Lists_and_outputs_stay_text_after_a_backslash()
+    {
+        Campaign campaign = _folder.Start(new() { Arguments = ["--v", "%%1.key%%  *"] });
+        string typed = campaign.Parameter<string>("v", "");
+        string[] none = [];
+        Activity make = campaign.Step("make").Bash($"touch {Out("x  y")}");
+        campaign.Step("s").Bash($"printf '%s|' \\{typed} \"\\{typed}\" \\{none}{"a  b"} \"\\{none}{"a  b"}\"");
+        campaign.Bash("t", $"SWARM_WORKINGDIR=/w; printf '%s|' \\{make.Output["x  y"]} \"\\{make.Output["x  y"]}\"");
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        Assert.Equal($@"{typed}|\{typed}|a  b|\a  b|", await OutputOfAsync(graph.Activities[1]));
+        Assert.Equal(@"/w/x  y|\/w/x  y|", await OutputOfAsync(graph.Activities[2]));
+    }
+
     [Fact]
     public async Task An_option_is_left_out_with_its_missing_value()
     {
