@@ -37,9 +37,11 @@ internal sealed class Report
     /// <summary>Adds a string. If it is empty, tables omit it; JSON always includes it.</summary>
     internal Report Field(string key, string label, string text) => Field(key, label, Cell.Of(text));
 
-    /// <summary>Adds what some columns give for one item.</summary>
-    internal Report Fields<T>(T item, IEnumerable<Column<T>> columns) =>
-        columns.Aggregate(this, (report, column) => report.Field(column.Key, column.Title, column.Cell(item)));
+    /// <summary>Adds what some columns give for one item. A column without a title is only for JSON.</summary>
+    internal Report Fields<T>(T item, IEnumerable<Column<T>> columns) => columns.Aggregate(
+        this,
+        (report, column) => report.Field(
+            column.Key, column.Title, column.Title.Length > 0 ? column.Cell(item) : new(column.Cell(item).Value, "")));
 
     /// <summary>Adds a table.</summary>
     internal Report Table(string key, string title, Grid grid)

@@ -55,6 +55,23 @@ public sealed class OutputTests
     }
 
     [Fact]
+    public void The_facts_of_an_activity_are_fields_in_JSON_and_no_lines_in_a_table()
+    {
+        StatusFacts facts = new() { ExitCode = 127, Worker = "n7-0123abcd", Wait = new(WaitKind.Agent, "scope") };
+        Report report = new Report().Field("code", "error", "ExitCode")
+            .Fields(facts, FactColumns.Of<StatusFacts>(same => same));
+        CapturedContext captured = new();
+        string[] keys = ["exitCode", "node", "waitKind", "waitSubject"];
+
+        captured.Reset().Output.Write(report);
+        string table = captured.Output;
+        captured.Reset(OutputForm.Json).Output.Write(report);
+
+        Assert.Equal("error  ExitCode\n", table);
+        Assert.Equal(["127", "n7", "Agent", "scope"], keys.Select(key => $"{captured.Json.GetProperty(key)}"));
+    }
+
+    [Fact]
     public void Each_write_is_whole_lines_so_that_a_campaign_program_cannot_print_into_one()
     {
         using RecordedWrites stream = new();
