@@ -150,6 +150,7 @@ internal sealed partial class ShellQuoting
         // The backslash gets the effect that it has before a letter: it is text between quotes, and nothing outside.
         int? change = (open.EndsWith('\\'), context) switch
         {
+            (true, Context.Unquoted) when (written, next) is (1, '"') && IsEscapedInBackquotes(next, position) => null,
             (true, Context.Unquoted) => next == '\n' || ShellWords.Quote($"{next}").Length == 1 ? null : -1,
             (true, Context.DollarQuotes) => next is '\'' or '\\' ? 1 : null,
             (true, _) => next is '$' or '`' or '"' or '\\' or '\n' ? 1 : null,
@@ -185,7 +186,7 @@ internal sealed partial class ShellQuoting
     }
 
     private bool IsEscapedInBackquotes(char next, int position) => BackquotesAround(position) is (var part, _)
-        && (next is '$' or '`' or '\\' || (next == '"' && part == ShellPart.QuotedBackquotes));
+        && (next is '$' or '`' or '\\' or '\n' || (next == '"' && part == ShellPart.QuotedBackquotes));
 
     private (ShellPart Part, Range Range)? BackquotesAround(int position) =>
         PartAround(position, part => part is ShellPart.Backquotes or ShellPart.QuotedBackquotes);

@@ -118,6 +118,7 @@ public sealed class StepScriptTests : IDisposable
     [InlineData(@"x=`printf %s ""\\", "\"`; printf %s \"$x\"", @"\")]
     [InlineData(@"x=`printf %s ""\\\", "\"`; printf %s \"$x\"", @"\")]
     [InlineData(@"x=`printf %s ""\\$", "\"`; printf %s \"$x\"", "$")]
+    [InlineData("x=`cat <<E\n\\\\\\", "\nE\n`; printf %s \"$x\"", @"\")]
     [InlineData(@"x=`y=\`printf %s \\\\", "\\`; printf %s \"$y\"`; printf %s \"$x\"", "")]
     [InlineData(@"printf %s ""`printf %s \", "`\"", "")]
     [InlineData(@"printf %s ""`printf %s \\\", "`\"", @"\")]
@@ -163,6 +164,7 @@ public sealed class StepScriptTests : IDisposable
     [InlineData("printf %s \"^a$", "", "\"", "", "^a$")]
     [InlineData(@"\", "printf", " a", "printf", "a")]
     [InlineData(@"printf %s $'\", "t", "'", "t", "\t")]
+    [InlineData(@"printf %s ""`printf %s \", "it's", "`\"", "\"${SWARM_TEXT_1}\"", "it's")]
     [InlineData(@"printf a # $\", "b c", "", "'b c'", "a")]
     [InlineData("cat <<'E'\n$\\", "$b c", "\nE", "$b c", "$\\$b c\n")]
     public async Task A_backslash_or_a_dollar_sign_that_does_no_harm_keeps_its_script(
