@@ -40,6 +40,11 @@ public sealed partial class StepBuilder
     public Future<TResult> Call<T, TResult>(Func<T[], TResult> function, IEnumerable<Future<T>> arguments) =>
         new(AddCall(function, new FutureList([.. arguments])));
 
+    /// <inheritdoc cref="Call{T, TResult}(Func{T[], TResult}, IEnumerable{Future{T}})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T, TResult>(Func<T[], Task<TResult>> function, IEnumerable<Future<T>> arguments) =>
+        new(AddCall(function, new FutureList([.. arguments])));
+
     /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
     public Future<TResult> Call<T1, T2, TResult>(Func<T1, T2, TResult> function, T1 first, T2 second) =>
         new(AddCall(function, first, second));
@@ -78,12 +83,6 @@ public sealed partial class StepBuilder
     public Future<TResult> Call<T1, T2, TResult>(
         Func<T1, T2, Task<TResult>> function, Future<T1> first, Future<T2> second) =>
             new(AddCall(function, first, second));
-
-    /// <summary>Adds an activity that calls a function without a result, such as one that writes a file.</summary>
-    public Activity Call(Action function) => AddCall(function);
-
-    /// <inheritdoc cref="Call(Action)"/>
-    public Activity Call(Func<Task> function) => AddCall(function);
 
     /// <summary>Calls a function for each item, in parallel.</summary>
     /// <returns>The future of the results, in the order of the items.</returns>

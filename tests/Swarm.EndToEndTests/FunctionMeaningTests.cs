@@ -84,6 +84,37 @@ public sealed class FunctionMeaningTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_function_without_a_result_takes_arguments()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, $$"""
+            using Swarm.Sdk;
+            var c = new Campaign("void");
+            Future<int> two = c.Step("two").Call(n => Math.Abs(n), -2);
+            Future<int> sum = c.Step("sum").Call(all => Task.FromResult(all.Sum()), [two, two]);
+            Activity[] all =
+            [
+                c.Step("a").Call(Note, 1),
+                c.Step("b").Call(n => Note(n), two),
+                c.Step("c").Call((x, y) => Note(x + y), two, 1),
+                c.Step("d").Call(Later, sum),
+                c.Step("e").Call(async (x, y) => await Later(x + y), two, sum),
+                c.Step("f").Call(list => Later(list.Sum()), [sum, sum]),
+            ];
+            await c.DispatchAsync();
+
+            static void Note(int n) => File.WriteAllText($"{{home.File("note")}}{n}", "");
+            static async Task Later(int n) { await Task.Delay(10); Note(n); }
+            """, "--local");
+
+        result.AssertSuccess();
+        Assert.All([1, 2, 3, 4, 6, 8], n => Assert.True(File.Exists(home.File($"note{n}")), $"{n}"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
         await using TestHome home = new();

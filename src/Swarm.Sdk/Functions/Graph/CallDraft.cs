@@ -18,7 +18,7 @@ internal sealed class CallDraft
         (_scope, Mode, _function, FunctionType) = (scope, mode, function, functionType);
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
-        ResultType = ValueContracts.ResultOf(signature);
+        ResultType = ValueContracts.ResultOf(signature, mode == CallMode.Call);
         Function = Describe();
         Try(
             "its result: ",

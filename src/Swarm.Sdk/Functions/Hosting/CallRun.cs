@@ -113,6 +113,7 @@ internal sealed partial class CallRun
         }
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
+        Type result = ValueContracts.ResultOf(invoke, mode == CallMode.Call);
         RequireStatics(call, "has another value here than in the campaign's program");
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
@@ -122,7 +123,7 @@ internal sealed partial class CallRun
         {
             object?[] values =
                 [.. arguments.Zip(invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))];
-            _writer.WriteValue(Call(invoke, function.Current, values), ValueContracts.ResultOf(invoke));
+            _writer.WriteValue(Call(invoke, function.Current, values), result);
             function.EndCall();
         }
         else
@@ -131,7 +132,7 @@ internal sealed partial class CallRun
             CallForItems(mode, invoke, function, OneByOne(Source.ItemsOf(arguments[0], item!, _reader), function));
         }
 
-        RequireFilesUnchanged(ValueContracts.ResultOf(invoke));
+        RequireFilesUnchanged(result);
         RequireStatics(call, "was changed by the function, which only some other calls would see");
         RequireNoChildren();
         _process.Restore();
@@ -184,7 +185,7 @@ internal sealed partial class CallRun
 
     private void CallForItems(CallMode mode, MethodInfo invoke, SharedFunction function, IEnumerable<object?> items)
     {
-        (CallFolder folder, Type result) = (_folder!, ValueContracts.ResultOf(invoke));
+        (CallFolder folder, Type result) = (_folder!, ValueContracts.ResultOf(invoke, mayHaveNone: false));
         if (mode == CallMode.Map)
         {
             _writer.WriteList(items.Select(MapOne), result);

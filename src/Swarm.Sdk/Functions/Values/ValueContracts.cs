@@ -48,10 +48,11 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
     internal static JsonWriterOptions WriterOptions => new() { Encoder = Options.Encoder };
 
     /// <summary>The type of what a function returns once it is awaited; <c>void</c> for nothing.</summary>
-    internal static Type ResultOf(MethodInfo function) => function.ReturnType switch
+    /// <param name="function">The function.</param>
+    /// <param name="mayHaveNone">False for that of a map or a reduction, whose plain task is refused.</param>
+    internal static Type ResultOf(MethodInfo function, bool mayHaveNone) => function.ReturnType switch
     {
-        var task when task == typeof(Task) && !function.DeclaringType!.GenericTypeArguments.SkipLast(1).Any() =>
-            typeof(void),
+        var task when task == typeof(Task) && mayHaveNone => typeof(void),
         { IsGenericType: true } task when task.BaseType == typeof(Task) => task.GenericTypeArguments[0],
         var value => value,
     };
@@ -253,5 +254,6 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
 
     private static UnsendableException Refusal(Type type, string remedy) => new(
         $"the type {NameOf(type)} cannot be sent",
-        type.Namespace == typeof(Task).Namespace ? "await it in a lambda: async () => await F(x.Value)" : remedy);
+        type == typeof(Task) ? "return a value from the function"
+        : type.Namespace == typeof(Task).Namespace ? "await it in a lambda: async () => await F(x.Value)" : remedy);
 }
