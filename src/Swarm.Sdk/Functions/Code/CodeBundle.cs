@@ -15,7 +15,7 @@ internal sealed class CodeBundle
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     private readonly HashSet<Assembly> _assemblies = [];
 
-    /// <summary>Stores the assemblies and those that they refer to.</summary>
+    /// <summary>Stores the assemblies, those that they refer to, and those of their packages.</summary>
     /// <exception cref="UnsendableException">One has no file.</exception>
     internal CodeBundle(IEnumerable<Assembly> roots)
     {
@@ -75,7 +75,7 @@ internal sealed class CodeBundle
             Store($"{assembly.GetName().Name}.pdb", File.ReadAllBytes(symbols));
         }
 
-        foreach (AssemblyName reference in assembly.GetReferencedAssemblies())
+        foreach (AssemblyName reference in assembly.GetReferencedAssemblies().Concat(PackageAssemblies.Of(assembly)))
         {
             try
             {
@@ -83,7 +83,7 @@ internal sealed class CodeBundle
             }
             catch (FileNotFoundException)
             {
-                // A library may refer to an optional one, which this program cannot use either.
+                // It is optional or for another platform, so this program cannot use it either.
             }
         }
     }
