@@ -24,6 +24,9 @@ internal static class FunctionCalls
     /// <summary>The variable with a digest of the assemblies.</summary>
     internal const string CodeVariable = "SWARM_CODE";
 
+    /// <summary>Beyond this, a warm host frees its garbage after a call, and gives way to other programs.</summary>
+    internal const long SmallHostBytes = 128L << 20;
+
     /// <summary>If it is 1, the host waits for a debugger before the call.</summary>
     internal const string DebuggerVariable = "SWARM_WAIT_FOR_DEBUGGER";
 

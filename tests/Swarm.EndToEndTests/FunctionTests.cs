@@ -143,19 +143,27 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_call_does_not_report_the_memory_of_an_earlier_one()
+    public async Task A_process_keeps_its_model_until_another_program_starts_but_not_its_garbage()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
 
         (await RunAsync(swarm.Home, """
             var c = new Swarm.Sdk.Campaign("memory");
             var big = c.Step("big").Call(() => { var all = new byte[500 << 20]; Array.Fill(all, (byte)1); return 1; });
-            c.Step("small").Call(n => n + 1, big);
+            var small = c.Step("small").Call(n => n + 1, big);
+            var load = c.Step("load").Call(n => Model.Weights.Value.Length, small);
+            var use = c.Step("use").Call(n => Environment.ProcessId, load);
+            c.Step("other").Bash($"while [ -e /proc/$(cat {use})/cwd ]; do sleep 0.01; done").Within(TimeSpan.FromSeconds(5));
             await c.DispatchAsync();
+            static class Model
+            {
+                public static readonly Lazy<long[]> Weights = new(() => [.. Enumerable.Repeat(1L, 25_000_000)]);
+            }
             """)).AssertSuccess();
 
         Assert.InRange(await PeakOfAsync("big"), 500 << 20, 700 << 20);
         Assert.InRange(await PeakOfAsync("small"), 1, 128 << 20);
+        Assert.InRange(await PeakOfAsync("use"), 190 << 20, 400 << 20);
 
         async Task<long> PeakOfAsync(string name) =>
             (await swarm.JsonAsync("activity", "show", $"memory/{name}")).GetProperty("peakMemoryBytes").GetInt64();
@@ -485,6 +493,8 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Directory.CreateDirectory(home.File("package/lib/net10.0"));
         Directory.CreateDirectory(home.File("feed"));
         File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net10.0/xunit.assert.dll"));
+        File.Copy(
+            typeof(ITestOutputHelper).Assembly.Location, home.File("package/lib/net10.0/xunit.abstractions.dll"));
         home.File("package/checks.nuspec", """
             <package><metadata>
               <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>
@@ -497,7 +507,10 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
               <packageSourceMapping><clear /></packageSourceMapping>
             </configuration>
             """);
-        home.File("lib.cs", "static class Lib { public static int[] Only(int n) => [100 / n]; }");
+        home.File("lib.cs", """
+            static class Lib { public static int[] Only(int n) => [100 / n];
+                public static string? Load(string name) => System.Reflection.Assembly.Load(name).GetName().Name; }
+            """);
 
         CommandResult result = await RunAsync(home, $$"""
             #:package Checks@1.0.0
@@ -506,13 +519,14 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             var c = new Swarm.Sdk.Campaign("libraries");
             var list = c.Step("list").Call(Lib.Only, 4);
             var item = c.Step("item").Call((Func<int[], int>)Xunit.Assert.Single<int>, list);
+            var named = c.Step("named").Call(() => Lib.Load("xunit.abstractions"));
             var broken = c.Step("broken").Call(Lib.Only, 0);
             await c.DispatchAsync();
-            Console.WriteLine($"= {await item}");
+            Console.WriteLine($"= {await item} {await named}");
             await broken;
             """, "--local");
 
         Assert.Contains("System.DivideByZeroException in lib.cs:1: ", result.Error + result.Output);
-        Assert.Equal(["= 25"], LinesOf(result));
+        Assert.Equal(["= 25 xunit.abstractions"], LinesOf(result));
     }
 }

@@ -27,6 +27,6 @@ internal static class UnreclaimableMemory
     private static long BoundIn(string status) =>
         (Field(status, "RssAnon") + Field(status, "RssShmem")) ?? Field(status, "VmRSS") ?? 0;
 
-    private static long? Field(string text, string name) => text.Split($"\n{name}:", 2) is [_, var rest]
+    internal static long? Field(string text, string name) => text.Split($"\n{name}:", 2) is [_, var rest]
         ? long.Parse(rest.AsSpan(0, rest.IndexOf('k')), CultureInfo.InvariantCulture) << 10 : null;
 }

@@ -14,9 +14,6 @@ internal sealed class FunctionHost : IDisposable
 {
     private const int MicrosPerTick = 10_000;
 
-    // What a call leaves in its host counts against no activity's limit, and adds to the peak of later calls.
-    private const long MaxReusedBytes = 128L << 20;
-
     private readonly ProcessRunner _runner;
     private readonly UnixSocket _socket;
     private readonly CancellationTokenSource _stop = new();
@@ -36,6 +33,9 @@ internal sealed class FunctionHost : IDisposable
     }
 
     internal bool IsAlive => !_ended.IsCompleted;
+
+    /// <summary>Whether its last call left more than <see cref="FunctionCalls.SmallHostBytes"/> in it.</summary>
+    internal bool IsLarge { get; private set; }
 
     /// <summary>Kills it.</summary>
     public void Dispose()
@@ -100,7 +100,7 @@ internal sealed class FunctionHost : IDisposable
         (OutputPipe output, OutputPipe error) = Redirect(child, null, null);
         ProgramUsage used = UsageOf(child);
         _runner.Limits.Watch.Move(child, Confinement.None);
-        if (hasOrphans || used.PeakMemoryBytes > MaxReusedBytes)
+        if (hasOrphans || (used.PeakMemoryBytes > FunctionCalls.SmallHostBytes && !TryResetPeak(child)))
         {
             child.Signal(Libc.SignalKill);
             await _ended;
@@ -115,6 +115,20 @@ internal sealed class FunctionHost : IDisposable
     }
 
     private static TaskCompletionSource<T> NewSignal<T>() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Otherwise later calls would report the peak of this one.
+    private static bool TryResetPeak(ChildProcess child)
+    {
+        try
+        {
+            File.WriteAllText($"/proc/{child.Pid}/clear_refs", "5");
+            return true;
+        }
+        catch (Exception unsupported) when (unsupported is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private async Task<ProcessResult> RunAsync(ProcessSpec host, UnixSocket input)
     {
@@ -146,7 +160,11 @@ internal sealed class FunctionHost : IDisposable
     private ProgramUsage UsageOf(ChildProcess child)
     {
         (long read, long written) = IoCounters.Of(child.Pid);
-        long peak = Math.Max(_runner.Limits.Watch.SampleOf(child.Pid).PeakBytes, MemoryMonitor.HeldBy(child.Pid));
+        string status = ProcFile.Read($"/proc/{child.Pid}/status") ?? "";
+        long held = UnreclaimableMemory.Field(status, "VmRSS") ?? 0;
+        long peak = Math.Max(
+            _runner.Limits.Watch.SampleOf(child.Pid).PeakBytes, UnreclaimableMemory.Field(status, "VmHWM") ?? held);
+        IsLarge = held > FunctionCalls.SmallHostBytes;
         return SinceLastCall(new((ProcessStat.Read(child.Pid)?.CpuTicks ?? 0) * MicrosPerTick, peak, read, written));
     }
 

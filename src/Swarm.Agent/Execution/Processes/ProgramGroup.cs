@@ -35,7 +35,12 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
             // An idle host would keep the memory of its GPUs.
             result = settings.Gpus.Count > 0
                 ? null : await runner.Hosts.TryCallAsync(process, confinement, _writers, cancellationToken);
-            result ??= await runner.RunAsync(process, confinement, _writers, cancellationToken);
+            if (result is null)
+            {
+                runner.Hosts.MakeRoom();
+                result = await runner.RunAsync(process, confinement, _writers, cancellationToken);
+            }
+
             TimeSpan ran = runner.Time.GetElapsedTime(start);
             await (runner.Skew?.WaitAsync(result, ran, cancellationToken) ?? Task.CompletedTask);
             return runner.Witness.Count() == signals

@@ -45,6 +45,7 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
         SortedDictionary<string, string> variables =
             new(call.Environment.Where(one => !IsOfCall(one)).ToDictionary(), StringComparer.Ordinal);
         string key = string.Join('\0', variables);
+        MakeRoom(except: key);
         FunctionHost host = Take(key) ?? new(runner, new ProcessSpec
         {
             FileName = command[0],
@@ -61,6 +62,10 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
             Return(key, host);
         }
     }
+
+    /// <summary>Ends the idle hosts that are large, because their memory counts against no activity.</summary>
+    /// <param name="except">The key of those that the next program can use; null for none.</param>
+    internal void MakeRoom(string? except = null) => EndWhere(one => one.Host.IsLarge && one.Key != except);
 
     // Native libraries read the other variables when they are loaded, so those are fixed at a host's start.
     private static bool IsOfCall(KeyValuePair<string, string> variable) =>

@@ -42,6 +42,7 @@ internal static class CallServer
         using FileStream answers =
             new(new SafeFileHandle(link.SafeFileHandle.DangerousGetHandle(), false), FileAccess.Write, 0);
         BackgroundWork background = new();
+        long keptBytes = 0;
         while (true)
         {
             string[] request = requests.Take();
@@ -58,8 +59,21 @@ internal static class CallServer
 
             Environment.CurrentDirectory = "/";
             Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], null));
+            keptBytes = FreeGarbage(keptBytes);
             answers.WriteByte(0);
         }
+    }
+
+    // A collection takes time in proportion to what stays, such as a model, so it waits for a growth by half.
+    private static long FreeGarbage(long keptBytes)
+    {
+        if (Environment.WorkingSet <= Math.Max(FunctionCalls.SmallHostBytes, keptBytes * 3 / 2))
+        {
+            return keptBytes;
+        }
+
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        return Environment.WorkingSet;
     }
 
     // It goes on reading during a call, so that the host never outlives the process that started it.
