@@ -131,6 +131,10 @@ internal sealed class ScriptText
     {
         string quoted = ShellWords.Quote(text);
         bool isOneLine = !text.Any(char.IsControl);
+        if (text.AsSpan().ContainsAny('$', '`') && _quoting.IsInArithmetic(_position))
+        {
+            Problems.Add(("Bash would run a part of a value in its arithmetic expression", "pass a number"));
+        }
 
         // Between backquotes, single quotes do not protect these. An apostrophe is quoted with a backslash.
         bool isProtected = !text.AsSpan().ContainsAny("`\\'") || !_outline.AsSpan(0, _position).Contains('`');

@@ -54,6 +54,11 @@ internal sealed partial class ShellQuoting
     /// <summary>Whether a position is between backquotes, where no quotes protect a backquote or a backslash.</summary>
     internal bool IsInBackquotes(int position) => BackquotesAround(position) is not null;
 
+    /// <summary>Whether a position is in an arithmetic expression, where Bash evaluates even quoted text.</summary>
+    internal bool IsInArithmetic(int position) => _scanner.Parts.LastOrDefault(
+        one => ContextIn(one.Part) == Context.Unquoted && one.Range.Start.Value <= position
+            && position < one.Range.End.Value).Part == ShellPart.Arithmetic;
+
     /// <summary>Replaces the matches of a pattern, as <see cref="Fill"/> does.</summary>
     internal string Replace(Regex pattern, MatchEvaluator embed, Action<string, string> refuse) => Fill(
         [.. pattern.Matches(_script).Select(match => (match.Index..(match.Index + match.Length), embed(match)))],

@@ -84,6 +84,7 @@ public sealed class StepScriptTests : IDisposable
     [InlineData("printf %s \"`printf %s \\\"", "\\\"`\"")]
     [InlineData("printf %s \"${u:-\"`printf %s ", "`\"}\"")]
     [InlineData("head -c -1 <<1\n", "\n1")]
+    [InlineData("exec 3>&1; : $(( $(printf %s ", " >&3) 1 ))")]
     [InlineData("head -c -1 <<E\"N\"D\n", "\nEND")]
     public async Task A_value_stays_text_amid_rare_syntax(string before, string after)
     {
@@ -144,6 +145,8 @@ public sealed class StepScriptTests : IDisposable
     [InlineData(@"x=`printf %s ""\$", "a b", "\"`")]
     [InlineData("echo \"$", "%%1.name%%", "\"")]
     [InlineData("echo \"$", "activity://make/x", "\"")]
+    [InlineData("echo $((1 + ", "a[$(echo b)]", "))", "pass a number")]
+    [InlineData("(( n = (\"", "a[`echo b`]", "\") ))", "pass a number")]
     [InlineData("cat <<E\n", "E", "\necho b\nE", "choose another delimiter")]
     [InlineData("cat <<'END'\nE", "ND", "\necho b\nEND", "choose another delimiter")]
     [InlineData("x=`cat <<'E'\n", "`; echo b", "\nE\n`", "unquote the delimiter")]
