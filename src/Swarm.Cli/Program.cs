@@ -19,8 +19,9 @@ internal static class Program
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
     [StackTraceHidden]
     private static int Main(string[] args) =>
-        ManagedRuntime.IsPresent && args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
-        ? ProgramHost.Run(assembly, source, arguments)
+        ManagedRuntime.IsPresent
+        && args is [ProgramHost.Verb or ProgramHost.OneStreamVerb, var assembly, var source, .. var arguments]
+        ? ProgramHost.Run(args[0], assembly, source, arguments)
         : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
         : ManagedRuntime.IsPresent && args is [FunctionCalls.Verb, .. var call] ? CallFunction(call)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.

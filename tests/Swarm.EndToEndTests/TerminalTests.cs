@@ -73,6 +73,52 @@ public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IC
     }
 
     [RequiresTool("nats-server", "tmux")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task What_a_program_prints_is_intact_and_in_order_around_the_live_display()
+    {
+        await using TestHome home = new();
+        home.File("c.cs", $$"""
+            Console.Write("name? ");
+            string? name = Console.ReadLine();
+            var c = new Swarm.Sdk.Campaign("talk");
+            c.Step("gate").Bash($"until [ -e {{home.File("open")}} ]; do sleep 0.1; done");
+            var run = await c.DispatchAsync();
+            while (!File.Exists("{{home.File("print")}}")) { Thread.Sleep(20); }
+            for (int i = 0; i < 100; i++) { (i % 2 == 0 ? Console.Out : Console.Error).WriteLine($"={i}"); }
+            Console.WriteLine($"\e[32m{name}\e[0m");
+            Console.WriteLine("10%\r99%");
+            Console.WriteLine(string.Concat(Enumerable.Repeat("abcdef ", 800)) + "end");
+            Console.Write("loss: ");
+            await run.Completion;
+            Console.WriteLine(0.5);
+            Console.Error.Write("bye");
+            """);
+        await using TestTerminal terminal =
+            await TestTerminal.StartSwarmAsync(home, "campaign", "run", "c.cs", "--local");
+
+        await terminal.WaitForTextAsync("name?");
+        await terminal.PressAsync("ann", "Enter");
+        await terminal.WaitForTextAsync("1 running");
+        home.File("print", "");
+        await terminal.WaitForTextAsync("loss:");
+        home.File("open", "");
+
+        Assert.Equal(0, await terminal.WaitForExitAsync());
+        string[] rows = await terminal.ReadScrollbackAsync();
+        string[] expected =
+        [
+            .. Enumerable.Range(0, 100).Select(i => $"={i}"), "ann", "99%",
+            .. (string.Concat(Enumerable.Repeat("abcdef ", 800)) + "end").Chunk(TestTerminal.Columns)
+                .Select(row => new string(row).TrimEnd()),
+        ];
+        Assert.Contains("name? ann", rows);
+        Assert.Equal(expected, rows.SkipWhile(row => row != "=0").Take(expected.Length));
+        Assert.Equal(["loss: 0.5", "bye"], rows.Where(row => row is "bye" || row.Contains("loss:")));
+        Assert.DoesNotContain(rows, row => row.Contains("1 running", StringComparison.Ordinal));
+    }
+
+    [RequiresTool("nats-server", "tmux")]
     public async Task Ctrl_C_ends_a_watch_and_the_campaign_goes_on()
     {
         TestSwarm swarm = await solo.UseAsync();

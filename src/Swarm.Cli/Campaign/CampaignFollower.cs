@@ -1,4 +1,5 @@
 using Spectre.Console;
+using Spectre.Console.Rendering;
 using Swarm.Analysis.Client;
 using Swarm.Analysis.Traces;
 using Swarm.Model;
@@ -17,7 +18,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     private static readonly TimeSpan s_boardEstimates = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_lineEstimates = TimeSpan.FromMinutes(1);
 
-    /// <summary>Is called when the campaign has ended, before its report is fetched; null for no call.</summary>
+    /// <summary>Is called when following ends, before the live display is erased; null for no call.</summary>
     internal Action? OnEnd { get; init; }
 
     /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
@@ -37,7 +38,6 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         {
             await (board is null
                 ? PrintEventsAsync(id, after, cancellationToken) : DrawAsync(board, cancellationToken));
-            OnEnd?.Invoke();
         }
         finally
         {
@@ -70,6 +70,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
                 PrintEvent(change, id);
             }
         }
+
+        OnEnd?.Invoke();
     }
 
     /// <summary>Prints one event: to stderr if a table follows, or as JSON to stdout.</summary>
@@ -87,14 +89,24 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
 
     private async Task DrawAsync(CampaignDisplayState progress, CancellationToken cancellationToken)
     {
-        IAnsiConsole console = context.Terminal.Console;
         context.Terminal.HasLiveDisplay = true;
         try
         {
-            await console.Live(ProgressBoard.Draw(progress, progress.Submitted, console.Profile.Height))
+            await context.Terminal.Console.Live(Draw(progress, progress.Submitted))
                 .AutoClear(true)
                 .Overflow(VerticalOverflow.Crop)
-                .StartAsync(live => KeepDrawingAsync(progress, live, cancellationToken));
+                .StartAsync(async live =>
+                {
+                    try
+                    {
+                        await KeepDrawingAsync(progress, live, cancellationToken);
+                    }
+                    finally
+                    {
+                        // A line that came while the display is being erased would draw it again.
+                        OnEnd?.Invoke();
+                    }
+                });
         }
         finally
         {
@@ -102,10 +114,19 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         }
     }
 
+    private IRenderable Draw(CampaignDisplayState progress, DateTimeOffset now)
+    {
+        Profile screen = context.Terminal.Console.Profile;
+        return context.Terminal.UnfinishedLine is { } line
+            ? new Rows(
+                new Text(Output.TextWidth.RowOf(line, screen.Width)),
+                ProgressBoard.Draw(progress, now, screen.Height - 2))
+            : ProgressBoard.Draw(progress, now, screen.Height);
+    }
+
     private async Task KeepDrawingAsync(
         CampaignDisplayState progress, LiveDisplayContext live, CancellationToken cancellationToken)
     {
-        IAnsiConsole console = context.Terminal.Console;
         await using IAsyncEnumerator<CampaignEvent> changes =
             client.WatchAsync(progress.Id, 0, cancellationToken).GetAsyncEnumerator(cancellationToken);
         Task<bool> next = changes.MoveNextAsync().AsTask();
@@ -143,7 +164,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
             }
 
             graph ??= progress.LacksSteps ? ReadGraphAsync(progress.Id, s_graphPause, ended.Token) : null;
-            live.UpdateTarget(ProgressBoard.Draw(progress, context.Time.GetUtcNow(), console.Profile.Height));
+            live.UpdateTarget(Draw(progress, context.Time.GetUtcNow()));
         }
 
         await ended.CancelAsync();

@@ -28,16 +28,14 @@ internal sealed class CampaignProgram : IDisposable
     private readonly CommandContext _context;
     private readonly DotnetFolders? _folders;
     private readonly StringBuilder _firstOutput = new();
-    private readonly ProgressLine _uploads;
     private CompiledProgram? _toRemember;
-    private volatile TaskCompletionSource? _hold;
 
     private CampaignProgram(CampaignLaunch launch, CampaignBuild build, CommandContext context)
     {
         _context = context;
         SdkReason = build.SdkReason;
         _folders = SdkReason is null ? null : DotnetFolders.Create(context.Variable);
-        _uploads = new ProgressLine(context);
+        Output = new ProgramOutput(context);
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new NoticeListener(_pipe);
         LaunchRequest request = LaunchRequests.For(launch, context);
@@ -50,6 +48,9 @@ internal sealed class CampaignProgram : IDisposable
 
     /// <summary>Why the .NET SDK builds the program; null if the built-in compiler did.</summary>
     internal string? SdkReason { get; }
+
+    /// <summary>What the program prints, unless it writes to this command's streams itself.</summary>
+    internal ProgramOutput Output { get; }
 
     private Task Exit => field ??= _process.WaitForExitAsync();
 
@@ -118,8 +119,9 @@ internal sealed class CampaignProgram : IDisposable
         if (_process.StartInfo.RedirectStandardError)
         {
             await Task.WhenAll(
-                ForwardAsync(_process.StandardOutput, cancellationToken),
-                ForwardAsync(_process.StandardError, cancellationToken));
+                Output.ForwardAsync(_process.StandardOutput, isError: false, Keep, cancellationToken),
+                Output.ForwardAsync(_process.StandardError, isError: true, Keep, cancellationToken));
+            await Output.FinishAsync(cancellationToken);
         }
         else if (_process.StartInfo.RedirectStandardOutput)
         {
@@ -131,11 +133,6 @@ internal sealed class CampaignProgram : IDisposable
             _context.Terminal.WriteMessage(CompilerHints.For(_firstOutput.ToString(), CompilerHints.ReadSource));
         }
     }
-
-    /// <summary>Holds back what it prints, so that its last values follow the summary and stay in view.</summary>
-    internal void HoldOutput() => _hold = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    internal void ReleaseOutput() => _hold?.TrySetResult();
 
     /// <summary>Waits for the program's end.</summary>
     internal Task WaitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
@@ -155,10 +152,9 @@ internal sealed class CampaignProgram : IDisposable
     public void Dispose()
     {
         Kill();
-        ReleaseOutput();
+        Output.Dispose();
         _process.Dispose();
         _listener.Dispose();
-        _uploads.Dispose();
         if (File.Exists(RequestPath))
         {
             File.Delete(RequestPath);
@@ -185,12 +181,14 @@ internal sealed class CampaignProgram : IDisposable
 
     private ProcessStartInfo StartOf(CampaignLaunch launch, CampaignBuild build, string pipe, CommandContext context)
     {
-        string[] command = _folders is null
-            ? [.. SelfExecutable.ManagedPrefix(), ProgramHost.Verb, build.Assembly!, launch.File]
-            : [context.Variable("DOTNET_HOST_PATH") ?? "dotnet", .. CommandFor(launch.File, _folders.Data)];
-
         // The program must not write directly into the live display or into machine-readable output.
         bool forward = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
+        string verb = context.Terminal.HasOneScreen || context.Form != OutputForm.Table
+            ? ProgramHost.OneStreamVerb : ProgramHost.Verb;
+        string[] command = _folders is null
+            ? [.. SelfExecutable.ManagedPrefix(), verb, build.Assembly!, launch.File]
+            : [context.Variable("DOTNET_HOST_PATH") ?? "dotnet", .. CommandFor(launch.File, _folders.Data)];
+
         ProcessStartInfo start = new(command[0], [.. command[1..], .. launch.Arguments])
         {
             RedirectStandardOutput = forward,
@@ -243,16 +241,6 @@ internal sealed class CampaignProgram : IDisposable
         return ["run", "--file", file, .. build, $"--property:SwarmBuild={compiled.BeginBuild()}", "--"];
     }
 
-    private async Task ForwardAsync(StreamReader from, CancellationToken cancellationToken)
-    {
-        while (await from.ReadLineAsync(cancellationToken) is { } line)
-        {
-            Keep($"{line}\n");
-            await (_hold?.Task ?? Task.CompletedTask).WaitAsync(cancellationToken);
-            Forward(line);
-        }
-    }
-
     private async Task CopyAsync(Stream from, CancellationToken cancellationToken)
     {
         await using Stream output = Console.OpenStandardOutput();
@@ -269,25 +257,6 @@ internal sealed class CampaignProgram : IDisposable
         lock (_firstOutput)
         {
             _firstOutput.Append(_firstOutput.Length < MaxKeptOutput ? text : "");
-        }
-    }
-
-    private void Forward(string line)
-    {
-        if (UploadProgress.Read(line) is var (sent, total))
-        {
-            UploadBar.Show(_uploads, sent, total);
-            return;
-        }
-
-        if (_context.Form == OutputForm.Table)
-        {
-            string shown = TextWidth.ExpandTabs(line[..Math.Min(line.Length, MaxLineLength + 1)]);
-            _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(shown, MaxLineLength) + "\n"));
-        }
-        else
-        {
-            _context.Terminal.WriteMessage(line);
         }
     }
 }

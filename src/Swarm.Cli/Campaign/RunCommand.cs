@@ -178,6 +178,7 @@ internal static class RunCommand
             while (await program.NextAsync(cancellationToken) is { } received)
             {
                 open.Add(received.Notice.Id);
+                program.Output.BeginCampaign();
                 if (options.Resume is not null && !received.Notice.IsResuming)
                 {
                     context.Terminal.Warn(
@@ -193,8 +194,8 @@ internal static class RunCommand
                 }
 
                 int end = await FollowAsync(
-                    received.Notice, options, open, client, null, program.HoldOutput, context, cancellationToken);
-                program.ReleaseOutput();
+                    received.Notice, options, open, client, null, program.Output.Hold, context, cancellationToken);
+                program.Output.Release();
                 code = code == ExitCode.Done ? end : code;
             }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
@@ -9,15 +10,30 @@ namespace Swarm.Cli.Compilation;
 /// <summary>
 /// Runs a compiled program in place of a command, so that it gets the runtime and the precompiled code of <c>swarm</c>.
 /// </summary>
-internal static class ProgramHost
+internal static partial class ProgramHost
 {
     /// <summary>The first argument; the assembly, its source file and the program's arguments follow.</summary>
     internal const string Verb = "run-compiled";
 
+    /// <summary>
+    /// Like <see cref="Verb"/>, but standard error goes to standard output. A reader of two pipes could not tell the
+    /// order of their lines.
+    /// </summary>
+    internal const string OneStreamVerb = "run-compiled-one-stream";
+
+    private const int StandardOutput = 1;
+    private const int StandardError = 2;
+
     /// <summary>Calls the entry point and returns the exit code. Exceptions stay unhandled.</summary>
     [StackTraceHidden]
-    internal static int Run(string assembly, string source, string[] arguments)
+    internal static int Run(string verb, string assembly, string source, string[] arguments)
     {
+        if (verb == OneStreamVerb)
+        {
+            // If this fails, the command still reads both pipes.
+            _ = Duplicate(StandardOutput, StandardError, flags: 0);
+        }
+
         bool plans = Environment.GetEnvironmentVariable(CampaignNotice.ModeVariable) == CampaignNotice.PlanMode;
         StartupProfile.StartUntilExit(plans ? "program-plan" : "program-run");
         AppContext.SetData("EntryPointFilePath", source);
@@ -50,4 +66,7 @@ internal static class ProgramHost
 
         return Environment.ExitCode;
     }
+
+    [LibraryImport("libc", EntryPoint = "dup3")]
+    private static partial int Duplicate(int from, int to, int flags);
 }

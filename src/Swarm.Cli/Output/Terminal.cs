@@ -14,6 +14,8 @@ internal sealed class Terminal
     private readonly bool _hasColors;
     private readonly Lazy<IAnsiConsole> _console;
     private readonly StringBuilder _line = new();
+    private readonly Lock _gate = new();
+    private bool _isInLine;
 
     /// <summary>Creates a terminal over two writers. It does not touch the console of this process yet.</summary>
     /// <param name="output">Standard output.</param>
@@ -44,11 +46,17 @@ internal sealed class Terminal
     /// <summary>Whether standard output is a terminal.</summary>
     internal bool IsInteractive { get; }
 
+    /// <summary>Whether standard output is a terminal, and standard error too.</summary>
+    internal bool HasOneScreen => IsInteractive && !System.Console.IsErrorRedirected;
+
     /// <summary>Whether a person sees the messages and can answer them.</summary>
-    internal bool CanAsk => IsInteractive && !System.Console.IsInputRedirected && !System.Console.IsErrorRedirected;
+    internal bool CanAsk => HasOneScreen && !System.Console.IsInputRedirected;
 
     /// <summary>Whether a live display is being drawn, above which messages have to appear.</summary>
     internal bool HasLiveDisplay { get; set; }
+
+    /// <summary>A line that a program has begun, which a live display shows as its first row; null for none.</summary>
+    internal string? UnfinishedLine { get; set; }
 
     /// <summary>The terminal of this process.</summary>
     internal static Terminal OfProcess(Func<string, string?> variable) => new(
@@ -79,15 +87,51 @@ internal sealed class Terminal
     /// <summary>Writes one line to standard error.</summary>
     internal void WriteMessage(string line)
     {
-        // A live display would draw over a line that it does not know of.
-        if (HasLiveDisplay && !System.Console.IsErrorRedirected)
+        lock (_gate)
         {
-            Console.Write(new LiveMessage(line));
-            return;
-        }
+            EndLine();
 
-        Error.WriteLine(line);
-        Error.Flush();
+            // A live display would draw over a line that it does not know of.
+            if (HasLiveDisplay && HasOneScreen)
+            {
+                Console.Write(new LiveMessage(line));
+                return;
+            }
+
+            Error.WriteLine(line);
+            Error.Flush();
+        }
+    }
+
+    /// <summary>Writes a program's text to standard output as it is, above a live display if there is one.</summary>
+    internal void Print(string text)
+    {
+        lock (_gate)
+        {
+            bool endsLine = text.EndsWith('\n');
+            if (HasLiveDisplay)
+            {
+                Console.Write(new LiveMessage(endsLine ? text[..^1] : text));
+                return;
+            }
+
+            Output.Write(text);
+            Output.Flush();
+            _isInLine = !endsLine;
+        }
+    }
+
+    /// <summary>Ends a line that <see cref="Print"/> left unfinished, so that nothing continues or erases it.</summary>
+    internal void EndLine()
+    {
+        lock (_gate)
+        {
+            if (_isInLine)
+            {
+                Print("\n");
+                _isInLine = false;
+            }
+        }
     }
 
     /// <summary>Writes lines on standard error.</summary>

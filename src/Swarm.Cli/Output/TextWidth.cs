@@ -1,17 +1,30 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Spectre.Console.Rendering;
 
 namespace Swarm.Cli.Output;
 
 /// <summary>Measures and cuts text in terminal columns, of which a CJK character or an emoji takes two.</summary>
-internal static class TextWidth
+internal static partial class TextWidth
 {
+    // No screen shows more characters of either end of a line.
+    private const int MaxRowEnd = 1000;
+
     internal static int Of(string text) => Ascii.IsValid(text) ? text.Length : new Segment(text).CellCount();
 
     /// <summary>A line with spaces in place of its tabs, as a terminal would show them.</summary>
     internal static string ExpandTabs(string line) =>
         line.Split('\t').Aggregate((left, right) => left + new string(' ', 8 - (Of(left) % 8)) + right);
+
+    /// <summary>The latest text of a line that a program redraws, without colours, as one row of a width.</summary>
+    internal static string RowOf(string line, int width)
+    {
+        string plain = ControlSequence().Replace(line, "").TrimEnd('\r');
+        string latest = plain[(plain.LastIndexOf('\r') + 1)..];
+        latest = latest.Length > 2 * MaxRowEnd ? latest[..MaxRowEnd] + latest[^MaxRowEnd..] : latest;
+        return CutMiddle(string.Concat(ExpandTabs(latest).Where(one => !char.IsControl(one))), width);
+    }
 
     /// <summary>Cuts the end off a text that is too wide.</summary>
     internal static string CutEnd(string text, int width) => Cut(text, width, 0);
@@ -56,4 +69,7 @@ internal static class TextWidth
 
     private static IEnumerable<string> Take(IEnumerable<string> characters, int width) =>
         characters.TakeWhile(character => (width -= Of(character)) >= 0);
+
+    [GeneratedRegex(@"\e\[[0-?]*[ -/]*[@-~]")]
+    private static partial Regex ControlSequence();
 }

@@ -8,7 +8,9 @@ namespace Swarm.Sdk.Wire;
 /// </summary>
 internal sealed class UploadProgress(long totalBytes, TextWriter writer)
 {
-    private const string Mark = "\u001Eswarm-upload ";
+    /// <summary>What a report begins with.</summary>
+    internal const string Mark = "\u001Eswarm-upload ";
+
     private const int MaxReports = 500;
     private const long MinStepBytes = 1 << 20;
 

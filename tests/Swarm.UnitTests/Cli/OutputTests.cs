@@ -89,6 +89,14 @@ public sealed class OutputTests
     [InlineData("肝\t1", "肝      1")]
     public void Tabs_keep_their_columns(string line, string shown) => Assert.Equal(shown, TextWidth.ExpandTabs(line));
 
+    [Theory]
+    [InlineData("loss: ", "loss: ")]
+    [InlineData("10%\r20%\r", "20%")]
+    [InlineData("\e[32mok\e[0m\t1\a", "ok      1")]
+    [InlineData("epoch 1 ........ 9", "epoc…... 9")]
+    public void An_unfinished_line_is_one_plain_row(string line, string row) =>
+        Assert.Equal(row, TextWidth.RowOf(line, 10));
+
     [Fact]
     public void Json_output_has_exact_values()
     {
