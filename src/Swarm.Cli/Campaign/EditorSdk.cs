@@ -16,6 +16,7 @@ internal static class EditorSdk
     internal const string PropsFile = "Directory.Build.props";
 
     private const string Folder = ".swarm/sdk";
+    private const string DirectivesFile = "editor.targets";
     private const string StampFile = "version";
     private const string Sdk = "Swarm.Sdk";
 
@@ -50,6 +51,7 @@ internal static class EditorSdk
         AddWithReferences(Sdk, assemblies);
         IEnumerable<string> files = assemblies
             .Concat(assemblies.Select(path => Path.ChangeExtension(path, ".xml")).Where(File.Exists))
+            .Append(Path.Combine(SdkReference.Folder, DirectivesFile))
             .Append(SdkReference.TargetsFile);
         foreach (string file in files)
         {

@@ -1,0 +1,71 @@
+using System.IO.Compression;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The project of <c>swarm campaign new</c>, as <c>dotnet build</c> and editors see it.</summary>
+[Trait("Tier", "Full")]
+public sealed class StarterProjectTests
+{
+    [Fact]
+    public async Task The_project_has_the_includes_and_packages_of_the_campaign_file()
+    {
+        await using TestHome home = new();
+        (await home.RunAsync("campaign", "new", "my study/p")).AssertSuccess();
+        Directory.CreateDirectory(home.File("my study/p/lib/deep"));
+        home.File("my study/p/campaign.cs", """
+            #!/usr/bin/env -S swarm campaign run
+            // #:include other.cs
+            /*
+            #:package Absent@1.0.0
+            */
+            #:include lib/physics.cs
+            #:package Constants@1.2.3
+            _ = new Swarm.Sdk.Campaign("p").Step("square").Call(Physics.Square, Constants.Four);
+            """);
+        home.File("my study/p/other.cs", "Another campaign, which is not compiled.");
+        home.File("my study/p/lib/physics.cs", """
+            #:include **/*.cs
+            static class Physics { public static int Square(int x) => Algebra.Times(x, x); }
+            """);
+        home.File(
+            "my study/p/lib/deep/a.cs", "static class Algebra { public static int Times(int x, int y) => x * y; }");
+        WriteFeed(home);
+
+        string designTime = await DotnetAsync(
+            home, "msbuild", "my study/p", "-restore", "-t:Compile", "-p:DesignTimeBuild=true",
+            "-p:SkipCompilerExecution=true", "-p:ProvideCommandLineArgs=true", "-getItem:CscCommandLineArgs");
+        await DotnetAsync(home, "build", "my study/p", "-warnaserror", "--disable-build-servers");
+
+        Assert.All(["physics.cs", "deep/a.cs", "Constants.cs"], file => Assert.Contains(file, designTime));
+    }
+
+    // A package of source needs no build of its own.
+    private static void WriteFeed(TestHome home)
+    {
+        Directory.CreateDirectory(home.File("feed"));
+        Directory.CreateDirectory(home.File("package/contentFiles/cs/any"));
+        home.File("package/contentFiles/cs/any/Constants.cs", "static class Constants { public const int Four = 4; }");
+        home.File("package/Constants.nuspec", """
+            <package><metadata>
+              <id>Constants</id><version>1.2.3</version><authors>tests</authors><description>Four</description>
+            </metadata></package>
+            """);
+        ZipFile.CreateFromDirectory(home.File("package"), home.File("feed/Constants.1.2.3.nupkg"));
+        home.File("nuget.config", """
+            <configuration><packageSources><clear /><add key="feed" value="feed" /></packageSources></configuration>
+            """);
+    }
+
+    private static async Task<string> DotnetAsync(TestHome home, params string[] arguments)
+    {
+        await using ChildProgram dotnet = ChildProgram.Start(
+            ["dotnet", .. arguments, "-nodeReuse:false"],
+            [
+                .. home.Variables, new("NUGET_PACKAGES", home.File("packages")),
+                new("DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE", "1"),
+            ],
+            home.Folder);
+        return (await dotnet.WaitAsync(TestHome.CommandTimeout)).AssertSuccess().Output;
+    }
+}
