@@ -107,7 +107,7 @@ internal sealed partial class CommandHost : IDisposable
         }
 
         if (parsed.Errors.Any(error => error.SymbolResult is ArgumentResult { Parent: OptionResult } or OptionResult)
-            && parsed.Tokens.Any(token => Path.GetExtension(token.Value) == ".cs"))
+            && parsed.Tokens.Any(token => ProgramFile.Is(token.Value)))
         {
             Terminal.WriteMessage("A parameter that is named like an option of this command goes after '--'.");
         }

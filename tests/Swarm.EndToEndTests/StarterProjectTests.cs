@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The project of <c>swarm campaign new</c>, as <c>dotnet build</c> and editors see it.</summary>
+/// <summary>The starter project, as editors, <c>dotnet build</c> and <c>swarm</c> see it.</summary>
 [Trait("Tier", "Full")]
 public sealed class StarterProjectTests
 {
@@ -38,6 +38,38 @@ public sealed class StarterProjectTests
         await DotnetAsync(home, "build", "my study/p", "-warnaserror", "--disable-build-servers");
 
         Assert.All(["physics.cs", "deep/a.cs", "Constants.cs"], file => Assert.Contains(file, designTime));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_project_runs_with_parameters_and_is_resumed()
+    {
+        await using TestHome home = new();
+        (await home.RunAsync("campaign", "new", "p")).AssertSuccess();
+        WriteFeed(home);
+        home.File("p/campaign.cs", """
+            #:package Constants@1.2.3
+            var c = new Swarm.Sdk.Campaign("p");
+            var product = c.Step("product").Call(x => x * Constants.Four, c.Parameter<int>("factor", "the factor"));
+            await c.DispatchAsync();
+            Console.WriteLine($"product {await product}");
+            """);
+
+        CommandResult first = await RunAsync("p/campaign.csproj", "--factor", "5");
+        CommandResult second = await RunAsync("--resume", "p/campaign.csproj", "--factor", "5", "-o", "json");
+
+        Assert.Contains("product 20", first.Output);
+        Assert.Contains("product 20", second.Error);
+        Assert.Contains("\"reused\":1", second.Output);
+
+        async Task<CommandResult> RunAsync(params string[] arguments)
+        {
+            await using ChildProgram run = home.Start(
+                ["campaign", "run", "--local", .. arguments],
+                new("NUGET_PACKAGES", home.File("packages")),
+                new("MSBUILDDISABLENODEREUSE", "1"),
+                new("UseSharedCompilation", "false"));
+            return (await run.WaitAsync(TestHome.CommandTimeout)).AssertSuccess();
+        }
     }
 
     // A package of source needs no build of its own.

@@ -45,6 +45,11 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
     /// <exception cref="HostConfigurationException">The cache cannot be written.</exception>
     internal Task<CampaignBuild> BuildAsync(string file, CancellationToken cancellationToken)
     {
+        if (ProgramFile.IsProject(file))
+        {
+            return Task.FromResult(new CampaignBuild(null, [], "it is a project"));
+        }
+
         List<CSharpSource> sources = [new(file, File.ReadAllBytes(file))];
         if ((AddIncludes(sources) ?? BuildSettings.Find([.. sources.Select(one => one.Path)], variable)) is { } reason)
         {

@@ -42,11 +42,11 @@ internal sealed record CampaignLaunch(
             return file;
         }
 
-        if (file.Extension != ".cs")
+        if (!ProgramFile.Is(file.Name))
         {
             throw new FormatException(
-                $"'{file}' is not a C# file. A campaign is a C# program, such as campaign.cs, a Pegasus "
-                + "workflow, such as workflow.yml, or a WfFormat instance, such as workflow.json.");
+                $"'{file}' is not a C# file. A campaign is a C# program, such as campaign.cs or app.csproj, a "
+                + "Pegasus workflow, such as workflow.yml, or a WfFormat instance, such as workflow.json.");
         }
 
         if (id is not null)

@@ -12,7 +12,7 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
-/// A running campaign program, in a <see cref="ProgramHost"/> or under <c>dotnet run FILE</c>, with a private socket on
+/// A running campaign program, in a <see cref="ProgramHost"/> or under <c>dotnet run</c>, with a private socket on
 /// which it reports its dispatches. Its output is passed through.
 /// </summary>
 internal sealed class CampaignProgram : IDisposable
@@ -229,6 +229,12 @@ internal sealed class CampaignProgram : IDisposable
 
     private string[] CommandFor(string file, string dataFolder)
     {
+        if (ProgramFile.IsProject(file))
+        {
+            // In a debug build, the JIT would not optimise its functions.
+            return ["run", "--project", file, "--configuration", "Release", "--"];
+        }
+
         string[] build = [.. SdkReference.ArgumentsFor(file)];
         CompiledProgram compiled =
             new(file, dataFolder.Length == 0 ? null : Path.Combine(dataFolder, "swarm-programs"), build);

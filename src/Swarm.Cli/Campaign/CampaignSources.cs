@@ -16,6 +16,9 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
         "Directory.Packages.props", "MSBuild.rsp", "nuget.config", "NuGet.config", "NuGet.Config",
     ];
 
+    // The depth bounds the search in a folder of data.
+    private static readonly EnumerationOptions s_nearby = new() { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
+
     /// <summary>Reads a campaign file and the files that are compiled with it.</summary>
     internal static CampaignSources Of(string file, IEnumerable<string> buildArguments)
     {
@@ -49,10 +52,16 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
         return texts;
     }
 
-    /// <summary>Whether a campaign file or an include looks as if it declares parameters.</summary>
-    internal static bool DeclaresParameters(string file) => TextsOf(Path.GetFullPath(file)).Any(
-        one => one.Text.Contains(".Parameter(", StringComparison.Ordinal)
-            || one.Text.Contains(".Parameter<", StringComparison.Ordinal));
+    /// <summary>Whether a campaign file, an include, or a file near a project seems to declare parameters.</summary>
+    internal static bool DeclaresParameters(string file)
+    {
+        string path = Path.GetFullPath(file);
+        IEnumerable<string> texts = ProgramFile.IsProject(path) && File.Exists(path)
+            ? Directory.EnumerateFiles(Path.GetDirectoryName(path)!, "*.cs", s_nearby).Select(one => ContentOf(one))
+            : TextsOf(path).Select(one => one.Text);
+        return texts.Any(text => text.Contains(".Parameter(", StringComparison.Ordinal)
+            || text.Contains(".Parameter<", StringComparison.Ordinal));
+    }
 
     internal static string HashOf(string text) => Digest.Of(Encoding.UTF8.GetBytes(text)).ToString();
 

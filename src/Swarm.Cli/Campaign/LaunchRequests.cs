@@ -45,16 +45,18 @@ internal static class LaunchRequests
         foreach (string word in ExportRedactor.Arguments(words, []))
         {
             bool isOption = word.StartsWith("--", StringComparison.Ordinal);
-            option = isOption ? word.Split('=')[0] : word.EndsWith(".cs", StringComparison.Ordinal) ? "" : option;
+            option = isOption ? word.Split('=')[0] : ProgramFile.Is(word) ? "" : option;
             yield return !isOption && ExportRedactor.IsSecret(option, word) ? ExportRedactor.Hidden : word;
         }
     }
 
+    // Only MSBuild knows the sources of a project, and no redactor knows the secrets in its XML.
     private static Dictionary<string, string> SourcesOf(string file, string[] profiles)
     {
         Dictionary<string, string> sources = [];
         int left = MaxSourceLength;
         IEnumerable<(string Name, string Text)> files = CampaignSources.TextsOf(file)
+            .Where(one => !ProgramFile.IsProject(one.Path))
             .Select(one => (Path.GetRelativePath(Path.GetDirectoryName(file)!, one.Path), one.Text))
             .Concat(profiles.Select(path => (path, CampaignSources.ContentOf(path, MaxSourceLength))));
         foreach ((string name, string text) in files.Where(one => one.Text.Length > 0))

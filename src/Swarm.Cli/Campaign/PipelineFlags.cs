@@ -32,7 +32,7 @@ internal sealed class PipelineFlags
         _args = args;
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
         _file = own.Contains("campaign") || own.Contains("trigger")
-            ? Array.FindIndex(own, argument => Path.GetExtension(argument) == ".cs") : -1;
+            ? Array.FindIndex(own, ProgramFile.Is) : -1;
         for (int i = 0; i < own.Length && _file >= 0; i++)
         {
             string[] parts = own[i].Split('=', 2);

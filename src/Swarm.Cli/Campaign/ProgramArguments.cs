@@ -27,7 +27,7 @@ internal static class ProgramArguments
         }
 
         // Such a program refuses what is not one of its parameters.
-        if (file is { Exists: true, Extension: ".cs" } && CampaignSources.DeclaresParameters(file.FullName))
+        if (file.Exists && ProgramFile.Is(file.Name) && CampaignSources.DeclaresParameters(file.FullName))
         {
             return [];
         }

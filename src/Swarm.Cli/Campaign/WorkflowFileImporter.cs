@@ -14,7 +14,7 @@ internal static class WorkflowFileImporter
 {
     /// <summary>The help text of the campaign file argument.</summary>
     internal const string ArgumentDescription =
-        "Campaign file: a C# program (.cs), a Pegasus workflow (.yml) or a WfFormat instance (.json)";
+        "Campaign file: a C# program (.cs, .csproj), a Pegasus workflow (.yml) or a WfFormat instance (.json)";
 
     private const string Extension = ".json";
 
@@ -27,7 +27,7 @@ internal static class WorkflowFileImporter
         Argument<FileInfo> file = new("FILE") { Description = ArgumentDescription };
         file.Validators.Add(given =>
         {
-            if (!ManagedRuntime.IsPresent && given.Tokens.Any(token => Path.GetExtension(token.Value) != ".cs"))
+            if (!ManagedRuntime.IsPresent && given.Tokens.Any(token => !ProgramFile.Is(token.Value)))
             {
                 given.AddError("The native program runs only campaigns in C#.");
             }

@@ -29,7 +29,7 @@ internal static class CommandHints
     internal static string? Meant(string word, Command parent)
     {
         string[] meanings = s_synonyms.TryGetValue(word, out string? synonym) ? [word, synonym] : [word];
-        if (parent is RootCommand && word.EndsWith(".cs", StringComparison.Ordinal))
+        if (parent is RootCommand && ProgramFile.Is(word))
         {
             return $"campaign run {Printable.Of(word)}";
         }

@@ -107,7 +107,7 @@ internal static class GraphCommand
     private static FileInfo? FileOf(string named, string[] arguments)
     {
         bool isFile = Path.GetExtension(named).ToLowerInvariant() is ".cs" or ".json" or ".yml" or ".yaml"
-            || (named.Contains('/') && Path.Exists(named))
+            || ProgramFile.IsProject(named) || (named.Contains('/') && Path.Exists(named))
             || (File.Exists(named) && PegasusFile.IsWorkflow(new FileInfo(named)));
         string? extra =
             named.StartsWith('-') && !File.Exists(named) ? named : isFile ? null : arguments.FirstOrDefault();

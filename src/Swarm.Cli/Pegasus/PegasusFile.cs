@@ -12,7 +12,8 @@ internal static partial class PegasusFile
 
     /// <summary>Whether its name or its beginning shows that.</summary>
     internal static bool IsWorkflow(FileInfo file) => HasYamlName(file.Name)
-        || (file is { Extension: not (".cs" or ".dll"), Exists: true, Length: > 0 } && BeginsLikeOne(file));
+        || (file is { Extension: not (".cs" or ".csproj" or ".dll"), Exists: true, Length: > 0 }
+            && BeginsLikeOne(file));
 
     private static bool BeginsLikeOne(FileInfo file)
     {

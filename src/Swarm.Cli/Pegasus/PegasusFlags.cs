@@ -65,7 +65,7 @@ internal sealed class PegasusFlags
     internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
     {
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
-        if (own.FirstOrDefault(one => PegasusFile.HasYamlName(one) || Path.GetExtension(one) == ".cs") is { } file
+        if (own.FirstOrDefault(one => PegasusFile.HasYamlName(one) || ProgramFile.Is(one)) is { } file
             && !PegasusFile.HasYamlName(file))
         {
             foreach (Command command in root.Subcommands.SelectMany(noun => noun.Subcommands))

@@ -63,7 +63,7 @@ internal static class IgnoredKeys
     [
         (extension != ".json", ["workload.timeScale", "workload.sizeScale", "workload.ignoreNeeds"],
             "it applies to WfFormat instances"),
-        (extension != ".cs", ["workload.arguments"], "only a C# campaign takes arguments"),
+        (extension is not (".cs" or ".csproj"), ["workload.arguments"], "only a C# campaign takes arguments"),
         (!isSim, ["workload.duration", .. s_sizes], "real agents run the file's own jobs"),
         (!isSim && jobs.All(job => job.Plugin != "noop"), ["agents.speed"],
             "real programs run at their host's speed, although the scheduler is told this one"),

@@ -51,7 +51,8 @@ internal static class ResumeCommand
 
     /// <summary>Whether the word after <c>--resume</c> is its value, and not an option or the campaign file.</summary>
     internal static bool IsCampaign(string word) =>
-        !word.StartsWith('-') && Path.GetExtension(word) is not (".cs" or ".json" or ".yml" or ".yaml" or ".dax");
+        !word.StartsWith('-')
+        && Path.GetExtension(word) is not (".cs" or ".csproj" or ".json" or ".yml" or ".yaml" or ".dax");
 
     /// <summary>What to add to the text that introduces a command, if a secret was removed from it.</summary>
     internal static string NoteOn(string command) =>

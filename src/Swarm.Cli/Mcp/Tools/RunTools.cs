@@ -73,7 +73,7 @@ internal static class RunTools
             throw new FormatException($"There is no folder '{Printable.Of(folder, 300)}'. Correct 'folder'.");
         }
 
-        bool isProgram = Path.GetExtension(given.Text(s_file)) == ".cs";
+        bool isProgram = ProgramFile.Is(given.Text(s_file));
         if ((isProgram ? s_forPegasus : s_forPrograms).FirstOrDefault(given.Has) is { } misplaced)
         {
             throw new FormatException(
