@@ -234,7 +234,7 @@ public sealed class AgentCore
     // A run that ends after the restart is in the log is left to the next process.
     private bool MayLeave => _membership.IsRestarting
         ? !_runs.HasResults || !IsMember || _state.Views.Roster.IsLeaving(_agent)
-        : _membership.IsLeaving && _runs.IsIdle;
+        : _membership.IsLeaving && _runs.IsIdle && !(IsMember && _runs.OwesUsage);
 
     private bool AcceptsWork => IsMember && !_isDraining && !_membership.IsLeaving;
 

@@ -38,6 +38,10 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
             {
                 scheduler.OnStaged(new ActivityId(change.Campaign, change.Activity));
             }
+            else if (change.Agent == agent && change.State == ActivityState.Canceled)
+            {
+                runs.OnCanceled(new ActivityId(change.Campaign, change.Activity), change.Attempt);
+            }
         }
 
         foreach ((ActivityId activity, Attempt attempt, MemberKey holder, bool accepted) in applied.Closed)

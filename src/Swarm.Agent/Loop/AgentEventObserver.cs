@@ -48,6 +48,9 @@ internal sealed class AgentEventObserver(
                 watch.Add(changed.Change);
                 OnChange(changed.Change);
                 break;
+            case AgentEvent.UsageReported usage:
+                watch.Add(usage);
+                break;
             case AgentEvent.SitesChanged or AgentEvent.CampaignRestored or AgentEvent.CampaignDeleted:
                 break;
             case AgentEvent.ViewChanged changed:

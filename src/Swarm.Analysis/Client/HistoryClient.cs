@@ -36,14 +36,17 @@ public static class HistoryClient
             ErrorCode.NotReady, $"Campaign {campaign} grows faster than it can be read. Try again later.");
     }
 
-    /// <summary>Brings a trace up to date by reading only the changes that it lacks, unless it has grown.</summary>
+    /// <summary>
+    /// Brings a trace up to date by reading only the changes that it lacks, unless the campaign has grown or an earlier
+    /// change has got the figures of a canceled attempt.
+    /// </summary>
     public static async Task<CampaignTrace> RefreshAsync(
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
     {
         List<V1.TraceReply> replies = await ReadChangesAsync(client, trace.Id, trace.LastChange, cancellationToken);
-        return HasGrown(trace, replies)
-            ? await client.ReadTraceAsync(trace.Id, cancellationToken)
-            : Apply(trace, replies, int.MaxValue);
+        CampaignTrace? next = HasGrown(trace, replies) ? null : Apply(trace, replies, int.MaxValue);
+        return next is not null && next.CanceledFigures >= replies[0].CanceledFigures
+            ? next : await client.ReadTraceAsync(trace.Id, cancellationToken);
     }
 
     /// <summary>Reads a campaign's activities without their history; null if it grew meanwhile.</summary>

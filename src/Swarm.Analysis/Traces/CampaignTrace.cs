@@ -52,6 +52,9 @@ public sealed record CampaignTrace
     /// <summary>The number of changes that the snapshot contains.</summary>
     public long LastChange { get; private set; }
 
+    /// <summary>How many changes have the figures of a canceled attempt, which arrive after their change.</summary>
+    public int CanceledFigures { get; private set; }
+
     /// <summary>The activities, in the order in which the author added them, which need not be topological.</summary>
     public IReadOnlyList<TracedActivity> Activities => _activities;
 
@@ -96,6 +99,7 @@ public sealed record CampaignTrace
                 continue;
             }
 
+            next.CanceledFigures += change is { State: ActivityState.Canceled, Figures: not null } ? 1 : 0;
             ref TracedActivity activity = ref next._activities[change.Activity];
             activity = activity == _activities[change.Activity] ? activity.Copy() : activity;
             activity.Apply(change);

@@ -86,7 +86,11 @@ public sealed class TracedActivity
 
         // Short phases are never reported, so the agent's own measurements place them, counting back from the result.
         (long staging, long running, long delay) = (open.StagingMicros, open.RunningMicros, 0);
-        if (change.Figures is { } figures && (figures.RunMicros > 0 || figures.StagingMicros > 0 || running == 0))
+
+        // A canceled program stops only after its change.
+        if (change.Figures is { } figures
+            && (running == 0 || (change.State != ActivityState.Canceled
+                && (figures.RunMicros > 0 || figures.StagingMicros > 0))))
         {
             running = Math.Max(open.AssignedMicros, change.Micros - figures.KeepMicros - figures.RunMicros);
             if (open.RunningMicros > 0)

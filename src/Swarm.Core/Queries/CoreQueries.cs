@@ -107,7 +107,10 @@ public sealed partial class CoreQueries
     public int Running => _runs.Running;
 
     /// <summary>Whether all local runs have ended and their results are in the log.</summary>
-    public bool IsIdle => _runs.IsIdle;
+    public bool IsIdle => _runs.IsIdle && !OwesUsage;
+
+    /// <inheritdoc cref="LocalRunQueue.OwesUsage"/>
+    internal bool OwesUsage => _runs.OwesUsage;
 
     /// <summary>The number of local runs that are queued.</summary>
     public int Queued => _runs.Queued;

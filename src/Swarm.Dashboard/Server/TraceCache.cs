@@ -30,7 +30,9 @@ internal sealed class TraceCache(SwarmClient client)
         else
         {
             CampaignTrace trace = await client.RefreshAsync(view.Trace, cancellationToken);
-            view = trace.LastChange == view.Trace.LastChange && trace.State.IsFinal() ? view : view.With(trace);
+            bool isSame =
+                (trace.LastChange, trace.CanceledFigures) == (view.Trace.LastChange, view.Trace.CanceledFigures);
+            view = isSame && trace.State.IsFinal() ? view : view.With(trace);
         }
 
         lock (_gate)

@@ -169,7 +169,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         catch (OperationCanceledException) when (!context.TryLeaveRunning())
         {
             await CancelAsync(context, parts);
-            throw;
+            throw new ProgramStoppedException(parts.Usage, cancellationToken);
         }
     }
 
@@ -245,6 +245,11 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             ? parts.Jobs.Count == 0 || !context.TryLeaveRunning() : !isSubmitted)
         {
             await CancelAsync(context, parts);
+            if (failure is OperationCanceledException)
+            {
+                throw new ProgramStoppedException(parts.Usage, cancellationToken);
+            }
+
             throw;
         }
     }

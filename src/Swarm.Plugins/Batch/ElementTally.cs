@@ -19,6 +19,9 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     private bool _lacksTimes;
     private int _ended = journal.Count - open;
 
+    /// <summary>What the ended elements have used.</summary>
+    internal ProgramUsage Usage => _usage;
+
     /// <summary>Records an element's outcome.</summary>
     internal void Add(int element, PluginOutcome outcome)
     {

@@ -35,6 +35,9 @@ internal sealed class SubmittedArrays(
     /// <summary>Whether an element of them has not ended.</summary>
     internal bool HasQueued => _watches.Any(watch => !watch.IsCompleted);
 
+    /// <inheritdoc cref="ElementTally.Usage"/>
+    internal ProgramUsage Usage => _tally.Usage;
+
     /// <summary>Starts monitoring an array.</summary>
     internal void Add(JobScript script, string id)
     {

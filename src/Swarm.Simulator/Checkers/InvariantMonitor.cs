@@ -13,6 +13,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private readonly ArchiveChecker _archive = new();
     private readonly OverlayChecker _overlay = new();
     private readonly WorkerChecker _workers = new();
+    private readonly UsageChecker _usage = new();
     private readonly List<AgentEvent> _seen = [];
     private LogChecker _log = null!;
     private VoteChecker _votes = null!;
@@ -124,6 +125,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(CampaignEndChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(WarningChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(FactsChecker.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(_usage.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(EnvironmentChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
@@ -271,7 +273,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private static bool IsOfTheLog(AgentEvent seen) =>
         seen is AgentEvent.EntryIgnored or AgentEvent.ViewChanged or AgentEvent.MemberBanned or AgentEvent.MemberJoining
             or AgentEvent.CampaignAccepted or AgentEvent.CampaignChanged or AgentEvent.ResultRefused
-            or AgentEvent.ShareExceeded or AgentEvent.CampaignGrown;
+            or AgentEvent.ShareExceeded or AgentEvent.CampaignGrown or AgentEvent.UsageReported;
 
     private void ThrowIfViolated(string? violation)
     {

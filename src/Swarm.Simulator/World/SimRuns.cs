@@ -131,9 +131,19 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         _checkpointing[(preempt.Activity, preempt.Attempt)],
         new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining")));
 
-    /// <summary>Ends a run without a result.</summary>
-    internal static void Cancel(SimProcess process, Effect.Cancel cancel) =>
-        process.Runs.Remove((cancel.Activity, cancel.Attempt));
+    /// <summary>
+    /// Ends a run without a result. It reports usage only if the core awaits some, so other seeds keep their runs.
+    /// </summary>
+    internal void Cancel(SimProcess process, Effect.Cancel cancel)
+    {
+        if (process.Runs.Remove((cancel.Activity, cancel.Attempt)) && process.Core.Queries.OwesUsage)
+        {
+            int index = cancel.Activity.Index;
+            RunFigures used = new(RunMicros: index % 5 == 4 ? 0 : 1_000 + index) { Usage = new(500, 1 << 20) };
+            clock.After(20_000 + (index % 3 * 700_000), () => process.Post(new AgentInput.RunAdvanced(
+                new RunReport(cancel.Activity, cancel.Attempt, ActivityState.Running) { Used = used })));
+        }
+    }
 
     internal static bool IsRunning(SimProcess process, RunOrder order) =>
         process.IsUp && process.Runs.Contains((order.Activity, order.Attempt));

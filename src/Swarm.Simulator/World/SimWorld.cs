@@ -387,7 +387,7 @@ internal sealed class SimWorld
                 Workers?.OnRun(process, run.Order);
                 break;
             case Effect.Cancel cancel:
-                SimRuns.Cancel(process, cancel);
+                Runs.Cancel(process, cancel);
                 break;
             case Effect.Preempt preempt:
                 Runs.Preempt(process, preempt);

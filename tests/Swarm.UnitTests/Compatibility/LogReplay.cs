@@ -30,6 +30,14 @@ internal sealed class LogReplay
         ];
         State.Apply(entry with { Archived = needed }, _result);
         _changes.AddRange(_result.Changes);
+        foreach (AgentEvent.UsageReported usage in _result.Usage)
+        {
+            if (_changes.FindLastIndex(usage.BelongsTo) is >= 0 and int at)
+            {
+                _changes[at] = _changes[at] with { Figures = usage.Used };
+            }
+        }
+
         if (_result.Snapshot is not { } taken)
         {
             return null;

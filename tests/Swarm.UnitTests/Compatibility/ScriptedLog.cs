@@ -486,6 +486,17 @@ internal sealed class ScriptedLog
         });
         WorkerOffer offer = new([], new Resources(0), true) { Problems = [new("cpu", "held", IsSuspended: true)] };
         Append("b", new LogEntry.WorkersOffered(_b.Incarnation, offer));
+
+        // Only the holder's first report counts.
+        CampaignGraph canceled = Submit("canceled", null, [Step("long")]).Graph;
+        (activity, attempt) = _log.Assign(canceled, 0, _b);
+        Append("a", new LogEntry.CampaignCanceled(canceled.Id, "too long") { Requester = Ann });
+        foreach ((MemberKey author, int seed) in ((MemberKey, int)[])[(_a, 10), (_b, 11), (_b, 12)])
+        {
+            RunReport usage = new(activity, attempt, ActivityState.Running) { Used = Figures(seed) };
+            Append(author.Agent.Text, new LogEntry.Running(author, [usage]));
+        }
+
         TakeSnapshot();
     }
 

@@ -230,7 +230,7 @@ internal sealed class SoloSwarm
         return IsMute ? new AppendOutcome.Unknown("no answer") : new AppendOutcome.Stored(Append(entry));
     }
 
-    private ulong Append(LogEntry entry, AgentId? author = null)
+    internal ulong Append(LogEntry entry, AgentId? author = null)
     {
         AgentInput.LogEntryRead stored = new(
             (ulong)Log.Count + 1, author ?? _id, Epoch + (IsClockStopped ? 0 : _now), entry);

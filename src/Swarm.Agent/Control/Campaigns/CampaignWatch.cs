@@ -45,6 +45,12 @@ internal sealed class CampaignWatch
 
     internal void Add(CampaignChange change) => _histories[change.Campaign].Add(change);
 
+    /// <summary>Puts the figures of a canceled attempt into its change. Watchers do not get that again.</summary>
+    internal void Add(AgentEvent.UsageReported usage) => _histories[usage.Activity.Campaign].Add(usage);
+
+    /// <summary>How many changes of a campaign have the figures of a canceled attempt.</summary>
+    internal int CanceledFiguresOf(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.CanceledFigures ?? 0;
+
     /// <summary>The graph of a campaign, or null.</summary>
     internal CampaignGraph? GraphOf(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Graph;
 
@@ -117,6 +123,9 @@ internal sealed class CampaignWatch
         private readonly Lock _gate = new();
         private readonly List<CampaignChange> _changes = [];
         private readonly List<CampaignChange> _warnings = [];
+
+        // The position of the latest change that has canceled each attempt.
+        private readonly Dictionary<(int Activity, Attempt Attempt), int> _canceled = [];
         private CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
         private long[] _runningMicros = new long[graph.Activities.Count];
         private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -125,6 +134,8 @@ internal sealed class CampaignWatch
         private long? _awaited;
 
         internal CampaignGraph Graph { get; private set; } = graph;
+
+        internal int CanceledFigures { get; private set; }
 
         internal void Add(CampaignChange change)
         {
@@ -145,6 +156,11 @@ internal sealed class CampaignWatch
                     {
                         _warnings.Add(change);
                     }
+                    else if (change is { State: ActivityState.Canceled, Agent: not null })
+                    {
+                        _canceled[(change.Activity, change.Attempt)] = _changes.Count - 1;
+                        CanceledFigures += change.Figures is null ? 0 : 1;
+                    }
                 }
 
                 if (_awaited is { } skipped && (_changes.Count > skipped || change.Activity < 0))
@@ -156,6 +172,20 @@ internal sealed class CampaignWatch
             }
 
             signal?.SetResult();
+        }
+
+        internal void Add(AgentEvent.UsageReported usage)
+        {
+            int activity = usage.Activity.Index;
+            lock (_gate)
+            {
+                if (_canceled.TryGetValue((activity, usage.Attempt), out int at) && usage.BelongsTo(_changes[at]))
+                {
+                    CampaignChange change = _changes[at] = _changes[at] with { Figures = usage.Used };
+                    _last[activity] = _last[activity]!.Number == change.Number ? change : _last[activity];
+                    CanceledFigures++;
+                }
+            }
         }
 
         internal void Grow(CampaignGraph grown)

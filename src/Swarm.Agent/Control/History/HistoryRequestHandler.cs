@@ -29,6 +29,7 @@ internal sealed class HistoryRequestHandler(
                     NowMicros = core.Queries.EstimateBrokerMicros(now),
                     HasMessages = CampaignAccess.Has(caller, campaign),
                     IsFromPegasus = PegasusTerms.ApplyTo(campaign.Graph),
+                    CanceledFigures = watch.CanceledFiguresOf(campaign.Graph.Id),
                 });
             },
             cancellationToken);

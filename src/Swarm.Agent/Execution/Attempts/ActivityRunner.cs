@@ -183,8 +183,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     }
 
     /// <summary>
-    /// Cancels an attempt without reporting an outcome. Its files are deleted, except the elements of a map. With
-    /// <paramref name="leavesJobs"/>, its external job keeps running for the next attempt on this agent.
+    /// Cancels an attempt, which reports only what it has used. Its files are deleted, except the elements of a map.
+    /// With <paramref name="leavesJobs"/>, its external job keeps running for the next attempt on this agent.
     /// </summary>
     internal void Cancel(ActivityId activity, Attempt attempt, string reason, bool leavesJobs = false)
     {
@@ -399,13 +399,22 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         if (isWanted)
         {
-            await ReportAsync(new RunResult(order.Activity, order.Attempt, outcome)
+            await ReportAsync(new AgentInput.RunEnded(new RunResult(order.Activity, order.Attempt, outcome)
             {
                 Provenance = outcome is ActivityOutcome.Succeeded ? state.Result?.Provenance : null,
                 Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Scope.Checkpointer?.Latest,
                 Expansion = state.Result?.Generated,
                 Lost = state.Lost,
-            });
+            }));
+        }
+        else
+        {
+            // The core knows whether a user has canceled it, and then waits for this.
+            await ReportAsync(new AgentInput.RunAdvanced(
+                new RunReport(order.Activity, order.Attempt, ActivityState.Assigned)
+                {
+                    Used = state.Scope.Meter.Figures,
+                }));
         }
 
         // After reporting, because a plugin can take long to find that its batch system is unreachable.
@@ -577,11 +586,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     });
 
-    private async Task ReportAsync(RunResult result)
+    private async Task ReportAsync(AgentInput report)
     {
         try
         {
-            await _mailbox.PostAsync(new AgentInput.RunEnded(result), CancellationToken.None);
+            await _mailbox.PostAsync(report, CancellationToken.None);
         }
         catch (System.Threading.Channels.ChannelClosedException)
         {

@@ -63,6 +63,11 @@ internal sealed class AttemptRun(
         {
             return new AttemptResult(outcome);
         }
+        catch (OperationCanceledException cancellation)
+        {
+            session.MeasureCanceled(cancellation);
+            throw;
+        }
         finally
         {
             await attempt.Watch.EndAsync(isJobRunning: attempt.Handover.HasDetached);

@@ -13,10 +13,6 @@ internal sealed class ConmonProcess : IDisposable
 {
     private const int MaxPolls = 3000;
     private const int MaxReapPolls = 500;
-    private const int MaxProcesses = 4096;
-
-    // USER_HZ is 100 on every architecture that .NET supports.
-    private const long MicrosPerTick = 10_000;
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
 
@@ -40,6 +36,9 @@ internal sealed class ConmonProcess : IDisposable
         _file = file;
         s_all[this] = true;
     }
+
+    /// <summary>What was sampled, and measured before a kill.</summary>
+    internal ProgramUsage Seen => _beforeKill with { PeakMemoryBytes = _peakBytes };
 
     private int Pid
     {
@@ -90,20 +89,8 @@ internal sealed class ConmonProcess : IDisposable
     /// Notes what the container has used so far. When its first process is killed, the kernel reaps the others without
     /// adding their usage to a parent.
     /// </summary>
-    internal void MeasureBeforeKill()
-    {
-        List<int> tree = Pid == 0 ? [] : [Pid];
-        ProgramUsage usage = ProgramUsage.None;
-        for (int i = 0; i < Math.Min(tree.Count, MaxProcesses); i++)
-        {
-            (long read, long written) = IoCounters.Of(tree[i]);
-            long cpuMicros = (ProcessStat.Read(tree[i])?.CpuTicks ?? 0) * MicrosPerTick;
-            usage = usage.Plus(new ProgramUsage(cpuMicros, 0, read, written));
-            tree.AddRange(ProcessTable.ChildrenOf(tree[i]));
-        }
-
-        _beforeKill = usage;
-    }
+    internal void MeasureBeforeKill() =>
+        _beforeKill = Pid == 0 ? _beforeKill : _beforeKill.AtLeast(TreeUsage.Of(Pid));
 
     /// <summary>
     /// Kills the children of the container's first process, and waits until it has reaped them. Only then does their
@@ -127,12 +114,7 @@ internal sealed class ConmonProcess : IDisposable
         {
             if (seen.IsGone && _counters is { } counters)
             {
-                ProgramUsage usage = ProgramExit.Reap(Pid, counters).Usage;
-                return new ProgramUsage(
-                    Math.Max(usage.CpuMicros, _beforeKill.CpuMicros),
-                    Math.Max(usage.PeakMemoryBytes, _peakBytes),
-                    Math.Max(usage.ReadBytes, _beforeKill.ReadBytes),
-                    Math.Max(usage.WrittenBytes, _beforeKill.WrittenBytes));
+                return ProgramExit.Reap(Pid, counters).Usage.AtLeast(Seen);
             }
 
             await Task.Delay(s_pollInterval, time, CancellationToken.None);

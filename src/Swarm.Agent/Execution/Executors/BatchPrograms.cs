@@ -100,6 +100,10 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
 
     public string TakeWarning() => KilledMark.TakeWarning(Workspace, killed: null);
 
+    /// <summary>Only the plugin knows what its jobs have recorded. The client commands alone would mislead.</summary>
+    public ProgramUsage UsageUntil(OperationCanceledException cancellation) =>
+        ProgramStoppedException.UsageOf(cancellation);
+
     /// <summary>Runs a client command, without the job's limits and secrets.</summary>
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
     {

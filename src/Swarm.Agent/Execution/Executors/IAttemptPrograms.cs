@@ -25,6 +25,9 @@ internal interface IAttemptPrograms : IProcessRunner, IAsyncDisposable
     /// <summary>The variables that show their GPUs. Batch systems and workers assign theirs themselves.</summary>
     IEnumerable<KeyValuePair<string, string>> GpuVariables => [];
 
+    /// <summary>What the programs had used when a cancellation ended the attempt.</summary>
+    ProgramUsage UsageUntil(OperationCanceledException cancellation) => Usage;
+
     /// <summary>The activity as the plugin gets it.</summary>
     ActivitySpec SpecOf(RunOrder order) => order.Spec;
 

@@ -17,6 +17,9 @@ internal sealed class PluginSession
     private ProgramKeys? _keys;
     private IAttemptPrograms? _programs;
 
+    // How long the plugin's last call ran, until that is evaluated.
+    private long _unevaluatedMicros;
+
     internal PluginSession(AttemptScope attempt, IActivityPlugin plugin, CancellationToken canceled)
     {
         _attempt = attempt;
@@ -103,6 +106,7 @@ internal sealed class PluginSession
     {
         ProgramResult result = RunEvaluation.Of(
             _attempt, staged, programs, outcome, _progress, _keys?.UnnoticedMicros ?? 0, _refusals);
+        _unevaluatedMicros = 0;
         ActivityOutcome.Failed? failed = result.Failure as ActivityOutcome.Failed;
 
         // A failed run that still has a handle must be canceled, and one that met an outage runs again anyway.
@@ -117,6 +121,17 @@ internal sealed class PluginSession
         }
 
         return result with { Hashed = _growing };
+    }
+
+    /// <summary>Measures a run that a cancellation has ended before its evaluation.</summary>
+    internal void MeasureCanceled(OperationCanceledException cancellation)
+    {
+        if (HasStarted && _unevaluatedMicros > 0 && _programs is { } programs)
+        {
+            long suspendedMicros = (long)(_progress.Suspended ?? programs.Suspended).TotalMicroseconds;
+            _attempt.Meter.SetRun(
+                Math.Max(1, _unevaluatedMicros - suspendedMicros), programs.UsageUntil(cancellation), 0);
+        }
     }
 
     /// <summary>The result that an earlier process has recorded.</summary>
@@ -143,11 +158,18 @@ internal sealed class PluginSession
 
     private async ValueTask<PluginOutcome?> RunInTimeAsync(PluginRequest request, CancellationToken cancellationToken)
     {
-        PluginOutcome? outcome = request.PlaceEnforcesLimit
-            ? await PluginCall.RunAsync(Plugin, request.Context, cancellationToken)
-            : await PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
-        _progress.ReadSuspended();
-        return outcome;
+        ActivityContext context = request.Context;
+        try
+        {
+            return request.PlaceEnforcesLimit
+                ? await PluginCall.RunAsync(Plugin, context, cancellationToken)
+                : await PluginCall.RunInTimeAsync(Plugin, context, _progress, request.Handle, cancellationToken);
+        }
+        finally
+        {
+            _unevaluatedMicros = _progress.IsWaiting ? 0 : _attempt.Meter.MicrosSince(_progress.Since);
+            _progress.ReadSuspended();
+        }
     }
 
     private async ValueTask<PluginOutcome?> RunAndFollowAsync(

@@ -30,6 +30,9 @@ internal sealed class RunProgress(
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
 
+    /// <summary>Whether it has not begun to run, like a job in a queue.</summary>
+    internal bool IsWaiting => _latest.IsWaiting;
+
     /// <inheritdoc cref="ActivityProgress.Suspensions"/>
     internal JobSuspensions? Suspensions { get; private set; }
 

@@ -12,8 +12,6 @@ namespace Swarm.Agent.Execution.Processes;
 /// </summary>
 internal sealed class FunctionHost : IDisposable
 {
-    private const int MicrosPerTick = 10_000;
-
     private readonly ProcessRunner _runner;
     private readonly UnixSocket _socket;
     private readonly CancellationTokenSource _stop = new();
@@ -84,11 +82,12 @@ internal sealed class FunctionHost : IDisposable
         }
         catch (Exception interruption) when (interruption is TimeoutException or OperationCanceledException)
         {
-            ProgramUsage usage = UsageOf(child);
+            ProgramUsage usage = UsageOf(child, TreeUsage.Of(child.Pid));
             await _stop.CancelAsync();
             await ((Task)_ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
-            return new ProcessResult(ProcessEnd.TimedOut, 0, child.OutputTail, child.ErrorTail) { Usage = usage };
+            return cancellationToken.IsCancellationRequested
+                ? throw new ProgramStoppedException(usage, cancellationToken)
+                : new ProcessResult(ProcessEnd.TimedOut, 0, child.OutputTail, child.ErrorTail) { Usage = usage };
         }
 
         if (!answer.IsCompleted)
@@ -98,7 +97,7 @@ internal sealed class FunctionHost : IDisposable
         }
 
         (OutputPipe output, OutputPipe error) = Redirect(child, null, null);
-        ProgramUsage used = UsageOf(child);
+        ProgramUsage used = UsageOf(child, TreeUsage.OfOne(child.Pid));
         _runner.Limits.Watch.Move(child, Confinement.None);
         if (hasOrphans || (used.PeakMemoryBytes > FunctionCalls.SmallHostBytes && !TryResetPeak(child)))
         {
@@ -157,15 +156,14 @@ internal sealed class FunctionHost : IDisposable
     private (OutputPipe Output, OutputPipe Error) Redirect(ChildProcess child, string? output, string? error) =>
         child.Redirect(read => _runner.PipeTo(output, read), read => _runner.PipeTo(error, read));
 
-    private ProgramUsage UsageOf(ChildProcess child)
+    private ProgramUsage UsageOf(ChildProcess child, ProgramUsage total)
     {
-        (long read, long written) = IoCounters.Of(child.Pid);
         string status = ProcFile.Read($"/proc/{child.Pid}/status") ?? "";
         long held = UnreclaimableMemory.Field(status, "VmRSS") ?? 0;
         long peak = Math.Max(
             _runner.Limits.Watch.SampleOf(child.Pid).PeakBytes, UnreclaimableMemory.Field(status, "VmHWM") ?? held);
         IsLarge = held > FunctionCalls.SmallHostBytes;
-        return SinceLastCall(new((ProcessStat.Read(child.Pid)?.CpuTicks ?? 0) * MicrosPerTick, peak, read, written));
+        return SinceLastCall(total with { PeakMemoryBytes = peak });
     }
 
     private ProgramUsage SinceLastCall(ProgramUsage total)

@@ -40,7 +40,7 @@ internal sealed class KeyedProgram(Func<CancellationToken, ValueTask<ProcessResu
         {
             // Whatever it is, it fails one attempt and not the programs of all others.
             Failure = failure is OperationCanceledException
-                ? new SwarmException(ErrorCode.JobLost, "its program was stopped") : failure;
+                ? new SwarmException(ErrorCode.JobLost, "its program was stopped", failure) : failure;
         }
     }
 }

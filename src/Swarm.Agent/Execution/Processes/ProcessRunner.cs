@@ -96,12 +96,20 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         ProcessResult result;
         try
         {
-            result = await RunProcessAsync(process, confinement, null, cancellationToken);
+            // The container is measured before the signal reaches it.
+            using CancellationTokenSource stop = new();
+            await using CancellationTokenRegistration measuring = cancellationToken.Register(() =>
+            {
+                conmon.MeasureBeforeKill();
+                stop.Cancel();
+            });
+            result = await RunProcessAsync(process, confinement, null, stop.Token);
         }
         catch (OperationCanceledException)
         {
+            conmon.MeasureBeforeKill();
             await RunAsync(spec.Removal, CancellationToken.None);
-            throw;
+            throw new ProgramStoppedException(conmon.Seen, cancellationToken);
         }
 
         if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
@@ -144,11 +152,17 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             await RecordAsync(slot, child, before);
             server?.OnStarted(child);
-            (bool inTime, string? unfinished) = await WaitWithTimeoutAsync(
+            (ProgramUsage? beforeStop, string? unfinished) = await WaitWithTimeoutAsync(
                 child, writers, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
             await WaitForGroupExitAsync(child.Pid);
-            ProcessResult result = streams.Complete(Result(exit, inTime, child, confinement), cancellationToken);
+            ProcessResult result = Result(exit, beforeStop, child, confinement);
+            if (beforeStop is not null && cancellationToken.IsCancellationRequested)
+            {
+                throw new ProgramStoppedException(result.Usage, cancellationToken);
+            }
+
+            result = streams.Complete(result, cancellationToken);
             return unfinished is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 }
                 ? result with { FailureMatch = unfinished } : result;
         }
@@ -162,16 +176,18 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     private static ProcessResult NotStarted((StatusCause Cause, string Text) why) =>
         new(ProcessEnd.NotStarted, 0, "", why.Text) { Cause = why.Cause };
 
-    private ProcessResult Result(ProgramExit exit, bool inTime, ChildProcess child, Confinement confinement)
+    private ProcessResult Result(
+        ProgramExit exit, ProgramUsage? beforeStop, ChildProcess child, Confinement confinement)
     {
         (long seenBytes, bool wasKilled) = Limits.Watch.SampleOf(child.Pid);
-        ProcessEnd end = !inTime ? ProcessEnd.TimedOut
+        ProcessEnd end = beforeStop is not null ? ProcessEnd.TimedOut
             : wasKilled || confinement.HasNewOomKills() ? ProcessEnd.OutOfMemory
             : exit.Signal == 0 ? ProcessEnd.Exited
             : ProcessEnd.Signaled;
+        ProgramUsage usage = exit.Usage.AtLeast(beforeStop ?? ProgramUsage.None);
         return new ProcessResult(end, exit.Signal == 0 ? exit.Code : exit.Signal, child.OutputTail, child.ErrorTail)
         {
-            Usage = exit.Usage with { PeakMemoryBytes = MemoryMonitor.PeakOf(exit.Usage.PeakMemoryBytes, seenBytes) },
+            Usage = usage with { PeakMemoryBytes = MemoryMonitor.PeakOf(usage.PeakMemoryBytes, seenBytes) },
             IsOutputCut = child.IsOutputCut,
         };
     }
@@ -269,7 +285,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         }
     }
 
-    private async Task<(bool InTime, string? Unfinished)> WaitWithTimeoutAsync(
+    // BeforeStop is null unless the time limit or a cancellation has ended the program.
+    private async Task<(ProgramUsage? BeforeStop, string? Unfinished)> WaitWithTimeoutAsync(
         ChildProcess child,
         BackgroundWriters? writers,
         TimeSpan? limit,
@@ -282,7 +299,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             if (writers is null)
             {
                 await child.Ended.WaitAsync(wait, time, cancellationToken);
-                return (true, null);
+                return (null, null);
             }
 
             long start = time.GetTimestamp();
@@ -290,18 +307,13 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             string? unfinished =
                 await writers.WaitAsync(child.Pid, time.GetElapsedTime(start), limit, cancellationToken);
             child.Kill();
-            return (true, unfinished);
+            return (null, unfinished);
         }
-        catch (TimeoutException)
+        catch (Exception interruption) when (interruption is TimeoutException or OperationCanceledException)
         {
+            ProgramUsage usage = child.Ended.IsCompleted ? ProgramUsage.None : TreeUsage.Of(child.Pid);
             await TerminateAsync(child, grace);
-            return (false, null);
-        }
-        catch (OperationCanceledException)
-        {
-            await TerminateAsync(child, grace);
-            await WaitForGroupExitAsync(child.Pid);
-            throw;
+            return (usage, null);
         }
     }
 

@@ -23,6 +23,7 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
     {
         Confinement confinement = Enter();
         ProcessResult? result = null;
+        ProgramUsage ofStopped = ProgramUsage.None;
         try
         {
             if (process.Key == HelperKey)
@@ -46,9 +47,14 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
             return runner.Witness.Count() == signals
                 ? result : throw new SwarmException(ErrorCode.JobLost, "all processes got SIGTERM, as at a shutdown");
         }
+        catch (ProgramStoppedException stopped) when (process.Key != HelperKey)
+        {
+            ofStopped = stopped.Usage;
+            throw;
+        }
         finally
         {
-            Leave(result);
+            Leave(result, result?.Usage ?? ofStopped);
         }
     }
 
@@ -77,12 +83,12 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
         }
     }
 
-    private void Leave(ProcessResult? result)
+    private void Leave(ProcessResult? result, ProgramUsage usage)
     {
         lock (_gate)
         {
             Status = new GroupStatus(
-                Status.Usage.Plus(result?.Usage ?? ProgramUsage.None),
+                Status.Usage.Plus(usage),
                 _writers?.Killed,
                 _writers is { HasGivenUp: true },
                 Status.WasDiskFull || (result is { ExitCode: 0 } && DiskFailure.IsMentionedIn(result.ErrorTail)),

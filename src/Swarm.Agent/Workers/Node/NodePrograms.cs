@@ -95,8 +95,12 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     private static Exit? ExitOf(KeyedProgram program) => program switch
     {
         { Result: { } result } => LinkCodec.Write(result),
-        { Failure: SwarmException { Code: ErrorCode.JobLost } lost } =>
-            new Exit { Interruption = lost.Message, Cause = (int)lost.Facts.Cause },
+        { Failure: SwarmException { Code: ErrorCode.JobLost } lost } => new Exit
+        {
+            Interruption = lost.Message,
+            Cause = (int)lost.Facts.Cause,
+            Usage = ModelCodec.Encode(ProgramStoppedException.UsageOf(lost.InnerException)),
+        },
         _ => null,
     };
 

@@ -136,11 +136,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
                     Facts = LinkCodec.FactsOfLoss(exit.Cause, exit.Interruption),
                 };
         });
-        lock (_gate)
-        {
-            Usage = Usage.Plus(result.Usage);
-        }
-
+        Count(result.Usage);
         return result;
     }
 
@@ -252,7 +248,17 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         async Task StopAsync()
         {
             await call.SendAsync(new Order { Stop = start.Id });
-            await call.WhileOpenAsync(answer, CancellationToken.None);
+
+            // Workers of 0.4.0 send no usage of a program that they have stopped.
+            Count(ModelCodec.Decode((await call.WhileOpenAsync(answer, CancellationToken.None)).Exit.Usage));
+        }
+    }
+
+    private void Count(ProgramUsage usage)
+    {
+        lock (_gate)
+        {
+            Usage = Usage.Plus(usage);
         }
     }
 

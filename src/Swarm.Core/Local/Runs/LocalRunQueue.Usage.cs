@@ -4,35 +4,54 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.Local.Runs;
 
-// What canceled runs have used. The log has closed their attempts, so nothing waits for these reports.
+// What canceled runs have used. The log has closed their attempts, so only a departure waits for these reports.
 internal sealed partial class LocalRunQueue
 {
     private const int MaxUsageReports = 1 << 16;
 
-    private readonly List<RunReport> _usage = [];
-    private (long Number, List<RunReport> Reports)? _sentUsage;
+    // Canceled runs that have not stopped. The host ends each run with a result or with a report of its usage.
+    private readonly HashSet<(ActivityId, Attempt)> _stopping = [];
 
-    private void AddUsage(RunReport report)
+    // A report stays here until the broker has stored it. The log ignores one that is repeated.
+    private readonly List<RunReport> _usage = [];
+    private (long Number, int Reports)? _sentUsage;
+
+    /// <summary>Whether the log still lacks the usage of a canceled run.</summary>
+    internal bool OwesUsage => _stopping.Count > 0 || _usage.Count > 0;
+
+    /// <summary>Notes that a user has canceled an attempt of this agent, before it is closed.</summary>
+    internal void OnCanceled(ActivityId activity, Attempt attempt)
     {
-        if (state.Views.Protocol >= ProtocolVersion.CanceledUsage && _usage.Count < MaxUsageReports)
+        if (state.Views.Protocol >= ProtocolVersion.CanceledUsage
+            && Find(activity, attempt) is { State: not ActivityState.Assigned, Order.Reuse: null })
         {
-            _usage.Add(report);
+            _stopping.Add((activity, attempt));
         }
     }
 
+    private void OnStopped(ActivityId activity, Attempt attempt, RunFigures? used)
+    {
+        if (_stopping.Remove((activity, attempt)) && used is { RunMicros: > 0 } && _usage.Count < MaxUsageReports)
+        {
+            _usage.Add(new RunReport(activity, attempt, ActivityState.Running) { Used = used });
+        }
+    }
+
+    // The run ended by itself just as it was canceled.
+    private void OnStopped(RunResult result) => OnStopped(result.Activity, result.Attempt, result.Outcome switch
+    {
+        ActivityOutcome.Succeeded succeeded => succeeded.Figures,
+        ActivityOutcome.Failed failed => failed.Figures,
+        _ => null,
+    });
+
     private void ReportUsage(MemberKey self, Instant now, Outbox outbox)
     {
-        if (_usage.Count == 0 || appends.IsInFlight(new AppendKey(AppendPurpose.Progress), now))
+        AppendKey key = new(AppendPurpose.Progress);
+        if (_usage.Count > 0 && !appends.IsInFlight(key, now))
         {
-            return;
-        }
-
-        List<RunReport> reports = _batcher.Take(_usage.Take(MaxResults), []);
-        LogEntry.Running entry = new(self, reports);
-        if (appends.TryAppend(new AppendKey(AppendPurpose.Progress), entry, now, outbox) is > 0 and long number)
-        {
-            _usage.RemoveRange(0, reports.Count);
-            _sentUsage = (number, reports);
+            List<RunReport> reports = _batcher.Take(_usage.Take(MaxResults), []);
+            _sentUsage = (appends.TryAppend(key, new LogEntry.Running(self, reports), now, outbox), reports.Count);
         }
     }
 
@@ -42,7 +61,7 @@ internal sealed partial class LocalRunQueue
         {
             _sentUsage = null;
             bool isDone = outcome is AppendOutcome.Stored or AppendOutcome.Refused { IsTooLarge: true };
-            _usage.AddRange(isDone ? [] : reports);
+            _usage.RemoveRange(0, isDone ? reports : 0);
         }
     }
 }

@@ -303,7 +303,7 @@ internal sealed partial class LocalRunQueue(
     {
         if (report.Used is not null)
         {
-            AddUsage(report);
+            OnStopped(report.Activity, report.Attempt, report.Used);
         }
         else if (Find(report.Activity, report.Attempt) is { } run)
         {
@@ -331,6 +331,7 @@ internal sealed partial class LocalRunQueue(
     {
         if (Find(result.Activity, result.Attempt) is not { } run)
         {
+            OnStopped(result);
             outbox.Observe(new AgentEvent.ResultRefused(result.Activity, result.Attempt));
             outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
             return;

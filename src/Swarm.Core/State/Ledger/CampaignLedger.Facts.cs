@@ -22,12 +22,15 @@ internal sealed partial class CampaignLedger
             ? new(ErrorCode.None, $"worker {worker}") { Facts = new StatusFacts { Worker = worker } }
             : ChangeReason.None;
 
-    // Only the changes, which the host keeps, show whether it is the author's attempt and was canceled.
+    // Only the changes, which the host keeps, show whether it is the author's attempt and was canceled. A campaign
+    // that is back from the archive is not stored again without a new change, so its changes must stay as they are.
     private void AddUsage(MemberKey author, RunReport report, ApplyResult applied)
     {
         if (report.Used is { } used && _protocol >= ProtocolVersion.CanceledUsage && !author.Agent.IsSite
-            && Find(report.Activity.Campaign) is { } campaign && IsIndex(campaign, report.Activity.Index))
+            && Find(report.Activity.Campaign) is { } campaign && IsIndex(campaign, report.Activity.Index)
+            && Archive.Catalog.Find(campaign.Graph.Id)?.LastChange != campaign.LastChange)
         {
+            used = used with { IsReused = false, RerunReason = "" };
             applied.Usage.Add(new AgentEvent.UsageReported(report.Activity, report.Attempt, author.Agent, used));
         }
     }
