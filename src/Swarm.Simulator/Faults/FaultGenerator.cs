@@ -105,7 +105,7 @@ internal sealed class FaultGenerator
     // Some runs are released unstarted: a full disk is the machine's fault, not the activity's.
     private ActivityOutcome ForcedOutcome() => Below(4) == 0
         ? new ActivityOutcome.Released(ErrorCode.Draining, "not now")
-        : new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
+        : SimRuns.ExitWith(1, RunFigures.None);
 
     private int Sides() => (int)Below((1 << _map.Agents) - 1) + 1;
 

@@ -64,7 +64,7 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
         : order.Spec.Name == "each.two.2" && rng.Below(4) == 0
             ? result with { Outcome = new ActivityOutcome.Failed(ErrorCode.BadReference, "no file", RunFigures.None) }
         : order.Spec.Name == "on-End" && rng.Below(2) == 0
-            ? result with { Outcome = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None) }
+            ? result with { Outcome = SimRuns.ExitWith(1, RunFigures.None) }
 
         // These releases make a generator run again after it has added its activities.
         : order.Spec.Name == "each.one.1" && order.Attempt.Number <= MaxFalseReleases

@@ -1,5 +1,6 @@
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.FaultScenarios;
 
@@ -205,7 +206,7 @@ internal static class FaultScenarioList
 
     private static IEnumerable<(FaultScenario, int)> FastFailing()
     {
-        ActivityOutcome failed = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
+        ActivityOutcome failed = SimRuns.ExitWith(1, RunFigures.None);
         foreach (bool isControl in (bool[])[true, false])
         {
             yield return (new(isControl ? "fast_failing_control" : "fast_failing", 8, 400, (_, seed) =>

@@ -1,6 +1,7 @@
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Scenarios;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Losses;
 
@@ -26,7 +27,7 @@ public static class BadNodeCommand
     private static string? FindProblem(int broken, int exitCode, int results, int maxTries)
     {
         Simulator simulator = Create();
-        ActivityOutcome.Failed failure = new(ErrorCode.ExitCode, $"exit code {exitCode}", RunFigures.None);
+        ActivityOutcome.Failed failure = SimRuns.ExitWith(exitCode, RunFigures.None);
         for (int agent = 0; agent < broken; agent++)
         {
             new RunFaults.FastFailing(0, 3_600_000_000, agent, failure).Plan(simulator.World);
