@@ -86,6 +86,24 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_run_that_Ctrl_C_cancels_keeps_its_run_time_although_the_agent_stops()
+    {
+        await using ChildProgram run =
+            Start("campaign", "run", Campaign("slow", 3600), "--local", "--cancel-on-exit");
+        await HasStartedAsync(run);
+
+        Signals.Interrupt(run.ProcessId);
+        await run.WaitAsync(s_limit);
+        await IsGoneAsync();
+
+        JsonElement work =
+            (await RunAsync("activity", "list", "last", "--local", "-o", "json")).AssertSuccess().Json[0];
+        Assert.Equal("Canceled", work.GetProperty("state").GetString());
+        Assert.True(work.GetProperty("ranMicros").GetInt64() > 0, $"{work}");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_agent_of_a_killed_command_finishes_the_campaign_and_stops_by_itself()
     {
         await using ChildProgram run = Start("campaign", "run", Campaign("orphan", 3), "--local");

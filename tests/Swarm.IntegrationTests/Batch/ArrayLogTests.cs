@@ -68,11 +68,15 @@ public sealed class ArrayLogTests(SlurmFixture slurm) : SlurmTestBase(slurm), IC
         RunOrder order = Elements(2, "printf 'one\\n.'; sleep 300");
         _ = _site.Start(order);
         await ShowsAsync(order, "one\none\n");
+        await Cluster.HoldsAsync(
+            () => Task.FromResult(
+                _site.Seen.Any(seen => seen is AgentInput.RunAdvanced { Report.State: ActivityState.Running })),
+            "it is seen to run");
 
-        _site.Runner.Cancel(order.Activity, order.Attempt, "test");
-        await _site.WaitUntilIdleAsync();
+        RunFigures used = await _site.CancelAsync(order);
 
         Assert.Equal("one\none\n..", Output(order));
+        Assert.True(used.RunMicros > 0 && used.Usage == ProgramUsage.None, $"{used}");
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]

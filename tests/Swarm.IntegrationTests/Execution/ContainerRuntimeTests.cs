@@ -235,10 +235,10 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         string log = site.Folders.OutputLog(order.Activity, order.Attempt);
         await Until.HoldsAsync(() => File.Exists(log), TimeSpan.FromMinutes(2), "it has started");
 
-        site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
-        await site.WaitUntilIdleAsync();
+        RunFigures used = await site.CancelAsync(order);
 
         Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
+        Assert.True(used is { RunMicros: > 0, Usage.ReadBytes: > 0 }, $"{used}");
     }
 
     [RequiresTool("apptainer")]

@@ -99,6 +99,20 @@ public sealed class FunctionPluginTests : IAsyncLifetime
         Assert.Matches(@"\ASystem\.InvalidOperationException.*: the frame is dark", failed.Message);
     }
 
+    [RequiresTool("dotnet")]
+    public async Task A_canceled_function_reports_what_it_used()
+    {
+        TestSite site = _net.Add("alpha");
+        string mark = Path.Combine(site.Root, "began");
+        RunOrder order = Orders.Single(Named(site, "Hang", mark));
+        _ = site.Start(order);
+        await Testbed.Until.HoldsAsync(() => File.Exists(mark), TimeSpan.FromMinutes(1), "it has begun");
+
+        RunFigures used = await site.CancelAsync(order);
+
+        Assert.True(used is { RunMicros: > 0, Usage.CpuMicros: > 0 }, $"{used}");
+    }
+
     [RequiresTool("dotnet", "bwrap")]
     public async Task A_function_runs_in_a_sandbox_that_does_not_show_the_agent_s_own_folder()
     {

@@ -31,5 +31,11 @@ internal static class FunctionTarget
 
     internal static int Twice(string file) => 2 * File.ReadAllText(file).Length;
 
+    internal static async Task Hang(string mark)
+    {
+        await File.WriteAllTextAsync(mark, "");
+        await new TaskCompletionSource().Task;
+    }
+
     internal static int Check() => throw new InvalidOperationException("the frame is dark");
 }

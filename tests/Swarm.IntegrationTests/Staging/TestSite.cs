@@ -176,6 +176,18 @@ internal sealed class TestSite : IAsyncDisposable
         return failed with { Message = failed.Message.Split($"\nworkspace kept on {Agent}: ")[0] };
     }
 
+    /// <summary>Cancels an attempt, waits until it has stopped, and returns what it has used.</summary>
+    internal async Task<RunFigures> CancelAsync(RunOrder order)
+    {
+        Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
+        await WaitUntilIdleAsync();
+        await Testbed.Until.HoldsAsync(() => Used() is not null, TimeSpan.FromMinutes(1), "its usage is reported");
+        return Used()!;
+
+        RunFigures? Used() => Seen.OfType<AgentInput.RunAdvanced>().Select(seen => seen.Report)
+            .LastOrDefault(report => (report.Activity, report.Attempt) == (order.Activity, order.Attempt)).Used;
+    }
+
     /// <summary>Waits until all started work has ended.</summary>
     internal async Task WaitUntilIdleAsync()
     {
