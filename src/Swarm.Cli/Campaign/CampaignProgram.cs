@@ -7,7 +7,6 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
-using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
