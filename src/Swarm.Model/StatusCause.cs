@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Why an attempt failed or was lost, in more detail than its <see cref="ErrorCode"/>. More may come.</summary>
+/// <summary>Why an attempt failed or was lost, more exactly than its <see cref="ErrorCode"/>. More may come.</summary>
 public enum StatusCause
 {
     /// <summary>The error code says all that is known.</summary>

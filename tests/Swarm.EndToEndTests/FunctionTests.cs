@@ -153,7 +153,8 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             var small = c.Step("small").Call(n => n + 1, big);
             var load = c.Step("load").Call(n => Model.Weights.Value.Length, small);
             var use = c.Step("use").Call(n => Environment.ProcessId, load);
-            c.Step("other").Bash($"while [ -e /proc/$(cat {use})/cwd ]; do sleep 0.01; done").Within(TimeSpan.FromSeconds(5));
+            c.Step("other").Bash($"while [ -e /proc/$(cat {use})/cwd ]; do sleep 0.01; done")
+                .Within(TimeSpan.FromSeconds(5));
             await c.DispatchAsync();
             static class Model
             {

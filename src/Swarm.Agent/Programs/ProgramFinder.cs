@@ -52,26 +52,26 @@ internal static class ProgramFinder
     /// <summary>The error for a failed spawn.</summary>
     internal static (StatusCause Cause, string Text) Explain(
         int error, string path, ProcessSpec process) => error switch
-    {
-        Libc.NoEntry => ExplainMissing(path, process),
-        Libc.AccessDenied when Directory.Exists(path) =>
-            (StatusCause.NotExecutable, $"'{Show(process.FileName)}' is a folder; name a program"),
-        Libc.AccessDenied when FileCalls.Stat(path, follow: true) is { IsExecutable: false } =>
-            ScriptHints.NotExecutable(process.FileName),
-        Libc.AccessDenied => (StatusCause.NotExecutable,
-            $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
-            + "system is not mounted noexec"),
-        Libc.NoExec => (StatusCause.WrongArchitecture,
-            $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line such "
-            + "as #!/bin/sh"),
-        Libc.TooBig => (StatusCause.None,
-            $"its arguments and environment have {SizeOf(process)} bytes, more than this system allows; "
-            + "put them in a file and .Reads(...) that"),
-        Libc.TryAgain or Libc.NoMemory => (StatusCause.None,
-            $"this machine cannot start more processes (errno {error}); raise 'ulimit -u' or the memory limit"),
-        _ => (StatusCause.None, $"'{Show(process.FileName)}' cannot be started: "
-            + System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(error) + $" (errno {error})"),
-    };
+        {
+            Libc.NoEntry => ExplainMissing(path, process),
+            Libc.AccessDenied when Directory.Exists(path) =>
+                (StatusCause.NotExecutable, $"'{Show(process.FileName)}' is a folder; name a program"),
+            Libc.AccessDenied when FileCalls.Stat(path, follow: true) is { IsExecutable: false } =>
+                ScriptHints.NotExecutable(process.FileName),
+            Libc.AccessDenied => (StatusCause.NotExecutable,
+                $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
+                + "system is not mounted noexec"),
+            Libc.NoExec => (StatusCause.WrongArchitecture,
+                $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line "
+                + "such as #!/bin/sh"),
+            Libc.TooBig => (StatusCause.None,
+                $"its arguments and environment have {SizeOf(process)} bytes, more than this system allows; "
+                + "put them in a file and .Reads(...) that"),
+            Libc.TryAgain or Libc.NoMemory => (StatusCause.None,
+                $"this machine cannot start more processes (errno {error}); raise 'ulimit -u' or the memory limit"),
+            _ => (StatusCause.None, $"'{Show(process.FileName)}' cannot be started: "
+                + System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(error) + $" (errno {error})"),
+        };
 
     private static (StatusCause Cause, string Text) ExplainMissing(string path, ProcessSpec process)
     {

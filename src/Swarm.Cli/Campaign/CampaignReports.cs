@@ -84,7 +84,7 @@ internal static class CampaignReports
     /// <summary>Whether an activity waits between two attempts. Only its owner sees its note.</summary>
     internal static bool AwaitsOutage(ActivitySummary activity) =>
         activity is { State: ActivityState.Created, Code: not (ErrorCode.None or ErrorCode.AwaitsApproval) }
-        || (activity.State is ActivityState.Created or ActivityState.Queued && activity.Facts.Wait is { IsOutage: true });
+        || activity is { State: ActivityState.Created or ActivityState.Queued, Facts.Wait.IsOutage: true };
 
     internal static Cell StateOf(ActivitySummary activity) =>
         activity.State == ActivityState.Running && activity.Facts.Wait is { IsOutage: true }

@@ -18,7 +18,8 @@ internal static class StatusCommand
             PoolStatus status = await PoolStatus.ReadAsync(client, cancellationToken);
             HealthReport? health = status.IsAvailable ? await client.Health.OfSwarmAsync(cancellationToken) : null;
             IEnumerable<HealthReport.Finding> ofHosts = (health?.Findings ?? []).Where(one =>
-                one.Check is "disk" or "backup" or "certificate" && status.Copies.Any(copy => copy.Agent == one.Subject));
+                one.Check is "disk" or "backup" or "certificate"
+                && status.Copies.Any(copy => copy.Agent == one.Subject));
             context.Output.Write(ReportOf(status with { Findings = [.. status.Findings, .. ofHosts] }));
             return status.IsAvailable ? ExitCode.Done : ExitCode.Unreachable;
         });

@@ -1,15 +1,7 @@
-using Swarm.Core.Authorisation;
-using Swarm.Core.Local.Consensus;
-using Swarm.Core.Local.Membership;
-using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
 using Swarm.Core.Local.Sites;
-using Swarm.Core.Messages;
-using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
-using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
-using Swarm.Core.State.Overlay;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.Queries;

@@ -3,7 +3,6 @@ using Swarm.Core.Local.Consensus;
 using Swarm.Core.Local.Membership;
 using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;

@@ -39,8 +39,8 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
                 + "leave that link, or write to $SWARM_OUTPUTDIR");
         }
 
-        ILookup<bool, OutputPlace> exist =
-            workspace.Outputs.Select(Locate).ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
+        ILookup<bool, OutputPlace> exist = workspace.Outputs.Select(Locate)
+            .ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
         if (inputs.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
             .FirstOrDefault(place => FileCalls.Stat(place.WorkPath, follow: false) is { IsLink: true }) is { } link)
         {

@@ -17,7 +17,7 @@ internal sealed class ObservedRun
     private readonly Dictionary<CampaignId, CampaignGraph> _graphs = [];
 
     /// <param name="log">The entries.</param>
-    /// <param name="reword">Applied to the texts of the entries, and again to all that the agent tells a client.</param>
+    /// <param name="reword">Applied to the entries' texts, and again to all that the agent tells a client.</param>
     internal ObservedRun(IEnumerable<AgentInput.LogEntryRead> log, Func<string, string> reword)
     {
         Reword = reword;

@@ -38,10 +38,10 @@ internal sealed class StatusLog
         return script._log.Log;
     }
 
-    private static ActivityOutcome Failed(ErrorCode code, string message, StatusFacts facts) =>
-        new ActivityOutcome.Failed(code, message, new RunFigures(RunMicros: 1_000_000)) { Facts = facts };
+    private static ActivityOutcome.Failed Failed(ErrorCode code, string message, StatusFacts facts) =>
+        new(code, message, new RunFigures(RunMicros: 1_000_000)) { Facts = facts };
 
-    private static ActivityOutcome Exit(int code, string output) => Failed(
+    private static ActivityOutcome.Failed Exit(int code, string output) => Failed(
         ErrorCode.ExitCode,
         $"exit code {code} in line 2 (sort); stderr ends:\n{output}\nworkspace kept on a: /w",
         new StatusFacts { ExitCode = code, Location = "line 2 (sort)", Output = output });
