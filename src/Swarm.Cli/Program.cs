@@ -19,9 +19,7 @@ internal static class Program
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
     [StackTraceHidden]
     private static int Main(string[] args) =>
-        ManagedRuntime.IsPresent
-        && args is [ProgramHost.Verb or ProgramHost.OneStreamVerb, var assembly, var source, .. var arguments]
-        ? ProgramHost.Run(args[0], assembly, source, arguments)
+        ManagedRuntime.IsPresent && IsCampaign(args) ? ProgramHost.Run(args[0], args[1], args[2], args[3..])
         : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
         : ManagedRuntime.IsPresent && args is [FunctionCalls.Verb, .. var call] ? CallFunction(call)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
@@ -50,6 +48,9 @@ internal static class Program
     }
 
     internal static bool IsKeeper(string[] args) => args is [KeeperProcess.Verb, ..];
+
+    // Within Main, the native compiler would not see that the guard excludes this pattern's branch.
+    private static bool IsCampaign(string[] args) => args is [ProgramHost.Verb or ProgramHost.OneStreamVerb, _, _, ..];
 
     [RequiresUnreferencedCode("It loads the campaign.")]
     private static int CallFunction(string[] args) => Environment.GetEnvironmentVariable(FunctionPlugin.MethodVariable)
