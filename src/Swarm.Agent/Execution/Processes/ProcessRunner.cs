@@ -185,6 +185,10 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             : exit.Signal == 0 ? ProcessEnd.Exited
             : ProcessEnd.Signaled;
         ProgramUsage usage = exit.Usage.AtLeast(beforeStop ?? ProgramUsage.None);
+
+        // A cgroup can kill a program between two samples, which then miss that it has reached its limit.
+        seenBytes = end != ProcessEnd.OutOfMemory
+            ? seenBytes : Math.Max(seenBytes, Math.Min(usage.PeakMemoryBytes, confinement.MemoryBytes));
         return new ProcessResult(end, exit.Signal == 0 ? exit.Code : exit.Signal, child.OutputTail, child.ErrorTail)
         {
             Usage = usage with { PeakMemoryBytes = MemoryMonitor.PeakOf(usage.PeakMemoryBytes, seenBytes) },
