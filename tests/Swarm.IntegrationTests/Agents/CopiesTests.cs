@@ -34,6 +34,7 @@ public sealed class CopiesTests
         Assert.Equal(2, swarm.Agents.Count(agent => agent.Holds(s_result)));
         Assert.Equal(2, (await LocateAsync(swarm["delta"], graph)).Length);
         await swarm.CrashAsync("delta");
+        Assert.Equal("said\nwarned\n", await LogOfAsync(swarm.Agents.First(agent => !agent.Holds(s_result)), graph));
         await Until.HoldsAsync(() => KeepersOf(swarm) == 2, s_timeout, "the second copy is restored");
         foreach (LiveAgent agent in swarm.Agents)
         {

@@ -21,11 +21,37 @@ internal sealed class RemoteLogReader(ICoreReader reader, GrpcPeerTransport peer
     {
         PeerLogQuery query = new(activity, attempt, request.Follow, request.TailLines);
         Member? own = await reader.QueryAsync((core, _) => core.Queries.View.Find(holder), cancellationToken);
-        Member member = own ?? await FindCopyAsync(query, cancellationToken) ?? throw new SwarmException(
+        SwarmException absence = new(
             ErrorCode.PeerUnreachable,
             $"agent {holder}, which ran this attempt, is not in the swarm at present, and no other has a log of it");
-        await foreach (TaskOutputChunk piece in
-            peers.LogsAsync(member.Agent, member.Endpoint, query, cancellationToken))
+        if (own is not null)
+        {
+            await using IAsyncEnumerator<TaskOutputChunk> pieces = peers
+                .LogsAsync(own.Agent, own.Endpoint, query, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            bool? hasMore = null;
+            try
+            {
+                hasMore = await pieces.MoveNextAsync();
+            }
+            catch (SwarmException away) when (away.Code == ErrorCode.PeerUnreachable)
+            {
+                // An agent that has failed stays a member for a while.
+                absence = away;
+            }
+
+            for (; hasMore == true; hasMore = await pieces.MoveNextAsync())
+            {
+                yield return PeerLogs.Write(pieces.Current);
+            }
+
+            if (hasMore is not null)
+            {
+                yield break;
+            }
+        }
+
+        Member copy = await FindCopyAsync(query, holder, cancellationToken) ?? throw absence;
+        await foreach (TaskOutputChunk piece in peers.LogsAsync(copy.Agent, copy.Endpoint, query, cancellationToken))
         {
             yield return PeerLogs.Write(piece);
         }
@@ -33,13 +59,14 @@ internal sealed class RemoteLogReader(ICoreReader reader, GrpcPeerTransport peer
 
     /// <summary>Another agent that has a log of an attempt; null if none answers with one.</summary>
     internal async Task<AgentId?> FindCopyAsync(ActivityId activity, Attempt attempt, CancellationToken token) =>
-        (await FindCopyAsync(new PeerLogQuery(activity, attempt, false, 1), token))?.Agent;
+        (await FindCopyAsync(new PeerLogQuery(activity, attempt, false, 1), null, token))?.Agent;
 
-    private async Task<Member?> FindCopyAsync(PeerLogQuery query, CancellationToken cancellationToken)
+    private async Task<Member?> FindCopyAsync(PeerLogQuery query, AgentId? absent, CancellationToken cancellationToken)
     {
         Member[] others = await reader.QueryAsync(
             (core, now) => core.Queries.View.Members
-                .Where(one => one.Agent != core.Self.Agent && !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
+                .Where(one => one.Agent != core.Self.Agent && one.Agent != absent)
+                .Where(one => !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
             cancellationToken);
         foreach (Member[] batch in others.Chunk(MaxParallelism))
         {
