@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Content;
+using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -420,6 +421,9 @@ public sealed class DiskContentStoreTests : IDisposable
         });
         Assert.Equal(new ContentUsage(0, 0), store.Usage);
 
+        // A child of another test holds copies of this process's descriptors until its exec, and with them the blocks.
+        await Until.HoldsAsync(
+            () => new DriveInfo(disk.Path).AvailableFreeSpace > 0, TimeSpan.FromSeconds(30), "the blocks are free");
         Digest small = await store.ImportAsync(_folder.Write("small", "fits"), CancellationToken.None);
         Assert.Equal(4, store.SizeOf(small));
     }
