@@ -135,10 +135,11 @@ start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 if has end-to-end root browser; then
   # The tests drive the published command. The demo and the packages copy it.
   if is_native; then
-    # The native compiler uses little more than one core, and outlasts the integration tests. The unit tests get the rest.
+    # The native compiler and the integration tests use about one core each. The unit tests get the first that is free.
     start_build publish scripts/publish.sh artifacts/swarm --native
-    finish integration
+    finish_either publish integration
     start_tests unit 0 UnitTests $((cores > 1 ? cores - 1 : 1)) "${frugal[@]}"
+    finish integration
     finish_build publish
   else
     build publish scripts/publish.sh artifacts/swarm

@@ -87,15 +87,16 @@ report() {
 }
 
 # finish NAME...: waits for those of these that run. Meanwhile it reports every job that ends, and progress twice a minute.
-finish() {
-  local awaited name reported=$SECONDS
-  for awaited in "$@"; do
-    while [ -n "${running[$awaited]:-}" ]; do
-      if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
-      ! is_running "$awaited" || sleep 1
-      for name in "${!running[@]}"; do
-        is_running "$name" || report "$name"
-      done
+finish() { local awaited; for awaited; do finish_either "$awaited" "$awaited"; done; }
+
+# finish_either NAME NAME: the same until one of the two does not run.
+finish_either() {
+  local name reported=$SECONDS
+  while [[ ${running[$1]:-} && ${running[$2]:-} ]]; do
+    if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
+    ! is_running "$1" || sleep 1
+    for name in "${!running[@]}"; do
+      is_running "$name" || report "$name"
     done
   done
 }
