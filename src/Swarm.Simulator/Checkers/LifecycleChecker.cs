@@ -153,7 +153,8 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             .Where(item => !item.IsRevocation && _view.Has(item.Winner)
                 && _lifecycles.TryGetValue(item.Activity, out Lifecycle? lifecycle)
                 && lifecycle.State == ActivityState.Queued && lifecycle.Attempt == item.Attempt
-                && lifecycle.AgentsLost < Suspicious && !lifecycle.MayAvoid(item.Winner.Agent))
+                && lifecycle.AgentsLost < Suspicious && !lifecycle.MayAvoid(item.Winner.Agent)
+                && !MayAvoidStep(item.Activity, item.Winner.Agent))
             .Select(item => item.Activity),
         LogEntry.Finished finished when finished.Author.Agent == entry.Author => finished.Runs
             .Where(run => IsHeld(run.Activity, run.Attempt, finished.Author)).Select(run => run.Activity),
@@ -380,6 +381,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
 
         ActivityOutcome? result = ResultOf(entry, activity, change.Attempt);
+        CountStepFailure(activity, lifecycle.Holder.Agent, result);
         if (result is ActivityOutcome.Succeeded succeeded && change.Code == ErrorCode.CampaignInvalid
             && _graphs[activity.Campaign].Activities[activity.Index].Expansion is not null)
         {

@@ -14,6 +14,10 @@ public sealed class LeaseSimulationTests
         Assert.Null(LeaseCommand.ProblemOf(outage));
 
     [Fact]
+    public void An_assignment_may_be_void_where_its_step_lacks_a_program() =>
+        Assert.Null(Record.Exception(new Simulator(6023, new SimOptions { HasLeases = true, Workers = 3 }).Run));
+
+    [Fact]
     [Trait("Tier", "Full")]
     public void Leases_hold_under_random_faults_and_through_snapshots()
     {
