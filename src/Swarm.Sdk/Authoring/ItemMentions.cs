@@ -51,19 +51,25 @@ internal static class ItemMentions
     private static ActivitySpec InScript(ActivitySpec spec, string shell, Action<string, string> refuse)
     {
         Dictionary<string, string> environment = new(spec.Environment, StringComparer.Ordinal);
+        List<string> checks = [];
         return spec with { Arguments = [.. spec.Arguments.Select(Rewrite)], Environment = environment };
 
         string Rewrite(string script)
         {
+            checks.Clear();
             ShellQuoting quoting = new(script);
-            return quoting.Replace(Placeholders.Any, match => Embed(quoting, match), refuse);
+            string text = quoting.Replace(Placeholders.Any, match => Embed(script, quoting, match), refuse);
+            bool isStrict = text.StartsWith(Campaign.StrictMode, StringComparison.Ordinal);
+            return text.Insert(isStrict ? Campaign.StrictMode.Length : 0, string.Concat(checks));
         }
 
-        string Embed(ShellQuoting quoting, Match match)
+        string Embed(string script, ShellQuoting quoting, Match match)
         {
             string variable = VariableOf(match.Value);
             environment[variable] = match.Value;
-            if (ShellQuoting.IsPosix(shell) && quoting.Embed($"${{{variable}}}", match.Index) is { } embedded)
+            string expansion = quoting.IsInArithmetic(match.Index)
+                ? AsNumber(variable, script.AsSpan(0, match.Index), checks) : $"${{{variable}}}";
+            if (ShellQuoting.IsPosix(shell) && quoting.Embed(expansion, match.Index) is { } embedded)
             {
                 return embedded;
             }
@@ -73,5 +79,16 @@ internal static class ItemMentions
                 "that needs a POSIX shell and no quoted here-document; or pass it with .Env(...)");
             return match.Value;
         }
+    }
+
+    // Arithmetic evaluates names and runs their subscripts. So it gets a copy of the item that is unset, and ends the
+    // script, if the item has a name. Letters may continue a number, as in 0xff or 16#ff.
+    private static string AsNumber(string variable, ReadOnlySpan<char> codeBefore, List<string> checks)
+    {
+        string number = $"swarm_number_{checks.Count + 1}";
+        string begun = codeBefore is [.., var last] && (last == '#' || char.IsAsciiLetterOrDigit(last)) ? "0" : "";
+        checks.Add($"case \" {begun}${variable}\" in *[!0-9A-Za-z#.\\ +*/-]*|*[.\\ +*/-][A-Za-z]*) ;; "
+            + $"*) {number}=${variable} ;; esac; ");
+        return $"${{{number}?the script calculates with an item that is not a number}}";
     }
 }

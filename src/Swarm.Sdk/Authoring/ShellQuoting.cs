@@ -57,7 +57,11 @@ internal sealed partial class ShellQuoting
     /// <summary>Whether a position is in an arithmetic expression, where Bash evaluates even quoted text.</summary>
     internal bool IsInArithmetic(int position) => _scanner.Parts.LastOrDefault(
         one => ContextIn(one.Part) == Context.Unquoted && one.Range.Start.Value <= position
-            && position < one.Range.End.Value).Part == ShellPart.Arithmetic;
+            && position < one.Range.End.Value).Part == ShellPart.Arithmetic
+        || BeginsSubstring().IsMatch(_script.AsSpan(0, position))
+        || (_script.LastIndexOf("[[ ", position, StringComparison.Ordinal)
+                > _script.LastIndexOf(" ]]", position, StringComparison.Ordinal)
+            && (EndsInComparison().IsMatch(_script.AsSpan(0, position)) || Compares().IsMatch(_script, position)));
 
     /// <summary>Replaces the matches of a pattern, as <see cref="Fill"/> does.</summary>
     internal string Replace(Regex pattern, MatchEvaluator embed, Action<string, string> refuse) => Fill(
@@ -128,6 +132,15 @@ internal sealed partial class ShellQuoting
         ShellPart.QuotedDocument => Context.QuotedHereDocument,
         _ => null,
     };
+
+    [GeneratedRegex(@"\$\{\w+:([\w $]*:)?\z", RegexOptions.RightToLeft)]
+    private static partial Regex BeginsSubstring();
+
+    [GeneratedRegex(@" -(eq|ne|lt|le|gt|ge) +\S*\z", RegexOptions.RightToLeft)]
+    private static partial Regex EndsInComparison();
+
+    [GeneratedRegex(@"\G\S+ +-(eq|ne|lt|le|gt|ge) ")]
+    private static partial Regex Compares();
 
     [GeneratedRegex(@"\\([\\$])")]
     private static partial Regex EscapeInBackquotes();

@@ -147,6 +147,7 @@ public sealed class StepScriptTests : IDisposable
     [InlineData("echo \"$", "activity://make/x", "\"")]
     [InlineData("echo $((1 + ", "a[$(echo b)]", "))", "pass a number")]
     [InlineData("(( n = (\"", "a[`echo b`]", "\") ))", "pass a number")]
+    [InlineData("[[ 1 -lt ", "a[$(echo b)]", " ]]", "pass a number")]
     [InlineData("cat <<E\n", "E", "\necho b\nE", "choose another delimiter")]
     [InlineData("cat <<'END'\nE", "ND", "\necho b\nEND", "choose another delimiter")]
     [InlineData("x=`cat <<'E'\n", "`; echo b", "\nE\n`", "unquote the delimiter")]
@@ -179,6 +180,35 @@ public sealed class StepScriptTests : IDisposable
         ActivitySpec spec = (await GraphOf(campaign)).Activities[0];
 
         Assert.Equal((before + written + after, output), (ScriptOf(spec), await OutputOfAsync(spec)));
+    }
+
+    [Theory]
+    [InlineData("echo $((1 + ", "))", " -41", "-40\n")]
+    [InlineData("echo \"$((", "))\"", "0x10", "16\n")]
+    [InlineData("echo $((16#", "))", "ff", "255\n")]
+    [InlineData("[[ ", " -gt 2 ]] && echo more", "3", "more\n")]
+    [InlineData("s=abc; echo ${s:", "}", "1", "bc\n")]
+    [InlineData("echo skipped || echo $((", "))", "liver", "skipped\n")]
+    [InlineData("[[ 1 -eq 1 ]]; echo ", " -eq 1", "a[$(b)]", "a[$(b)] -eq 1\n")]
+    [InlineData("echo $((1 + ", "))", "a[$(echo ran >&3)]", "")]
+    [InlineData("if (( ", " )); then :; fi; echo on", "a[`echo ran >&3`]", "")]
+    [InlineData("[[ \"", "\" -gt 2 ]] || echo less", "a[$(echo ran >&3)]", "")]
+    [InlineData("[[ 2 -ne ", " ]] || echo same", "a[$(echo ran >&3)]", "")]
+    [InlineData("s=abc; echo ${s:0:", "}", "a[$(echo ran >&3)]", "")]
+    [InlineData("v='a[$(echo ran >&3)]'; echo $((16#", "))", "f+v", "")]
+    public async Task A_script_calculates_only_with_an_item_that_is_a_number(
+        string before, string after, string item, string output)
+    {
+        Campaign campaign = _folder.Start();
+        Activity make = campaign.Step("make").Bash($"touch {Out("x")}");
+        campaign.ForEachLine(
+            "each",
+            make.Output,
+            (body, line) => body.Step("s").Bash($"a=(1); exec 3>&1; {before:raw}{line}{after:raw}"));
+
+        CampaignGraph graph = Expander.Grow(await GraphOf(campaign), 1, new ExpansionResult([item]));
+
+        Assert.Equal(output, await OutputOfAsync(graph.Activities[^1]));
     }
 
     [Fact]
