@@ -8,10 +8,13 @@ namespace Swarm.Plugins.Batch;
 /// </summary>
 internal static partial class JobWriters
 {
-    /// <summary>The lines before the program: a variable marks the processes of this job or array element.</summary>
-    internal const string Mark = """
+    /// <summary>
+    /// The lines before the program. A variable and a descriptor mark the processes of this job or array element, which
+    /// may drop either. The descriptor's lock shows that one exists, however fast they replace each other.
+    /// </summary>
+    internal const string Mark = $$"""
         export swarm_run="$began/"
-        read -r swarm_start _ 2>/dev/null </proc/uptime
+        { read -r swarm_start _ </proc/uptime && command exec 9<{{Locked}} && flock -s 9; } 2>/dev/null
 
         """;
 
@@ -21,17 +24,20 @@ internal static partial class JobWriters
     /// </summary>
     internal const string KilledMark = ".swarm-killed";
 
+    private const string Locked = "/proc/$$/stat";
+
     // Prints /proc/PID/fd for each marked process, and /proc/PID/fd/ for each that may be one. A process in exec shows
     // no environment, and one that exits may have forked, so it looks again at those and at new ones, up to 8 times.
     // Searching for '=' too tells an unmarked environment from none within one read. A process has cleared or
     // overwritten its environment if the addresses of that and of its code (fields 50 and 26) are the same before and
     // after such a read. Zombies and other users' processes have no 'exe'.
-    private const string FindLeft = """
+    private const string FindLeft = $$"""
         swarm_left() (
           for _ in 1 2 3 4 5 6 7 8; do
             own= unsure= shown=
             for process in /proc/[0-9]*; do
               eval "[ \$swarm_${process#/proc/} ]" && continue
+              [ $process/fd/9 -ef {{Locked}} ] && { echo $process/fd; eval swarm_${process#/proc/}=known; continue; }
               [ -e $process/exe ] && { own="$own $process/environ"; continue; }
               eval swarm_${process#/proc/}=known; unsure=/proc/0/fd/
             done
@@ -83,8 +89,11 @@ internal static partial class JobWriters
 
         // A process that reads a pipe which nobody writes any more is finishing the work of its script.
         // The first pause lets a process that has just started open its output.
-        // A process may fork and exit before its files are examined, so new processes get up to three more pauses.
+        // A process may fork and exit before its files are examined, so the wait goes on while there are new ones.
+        // Without the lock they are probably those of other jobs, and get only three more pauses.
         return patterns.Length == 0 ? "" : $$"""
+            exec 9<&-
+            swarm_held() { flock -n {{Locked}} true 2>/dev/null; [ $? = 1 ]; }
             {{FindLeft}}
             swarm_drains() {
               for swarm_pipe in $(find $swarm_open -name 0 -lname 'pipe:*' -printf '%l\n' | tr -dc '0-9\n'); do
@@ -95,7 +104,7 @@ internal static partial class JobWriters
             swarm_changes() {
               swarm_again=$(swarm_left)
               case $swarm_again in '') return 1 ;; *fd/*) ;; "$swarm_open") return 1 ;; esac
-              [ $((swarm_spare -= 1)) -ge 0 ]
+              swarm_held || [ $((swarm_spare -= 1)) -ge 0 ]
             }
             if [ $code = 0 ] && [ "$(swarm_left)" ]; then
               swarm_spare=3
@@ -111,7 +120,7 @@ internal static partial class JobWriters
                 echo "a background process still writes an output; end the script with 'wait'" >>{{errorLog}}
                 code=1; break
               done
-              [ $code != 0 ] || case $(swarm_left). in *fd[!/]*) {{mark}} ;; esac
+              [ $code != 0 ] || case $(swarm_left). in *fd[!/]*) {{mark}} ;; *) swarm_held && {{mark}} ;; esac
             fi
 
             """;

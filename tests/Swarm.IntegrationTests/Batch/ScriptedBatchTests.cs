@@ -85,13 +85,19 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     [InlineData(ElusiveWriters.Execs, ElusiveWriters.Rounds)]
     [InlineData(ElusiveWriters.Forks, ElusiveWriters.Rounds)]
     [InlineData(ElusiveWriters.ForksForSeconds, 1)]
+    [InlineData("env -i sh -c 'sleep 1.5; echo 2' &", 1)]
     public async Task A_job_waits_for_a_writer_that_keeps_changing_its_program_or_its_process(string writer, int rounds)
     {
+        // It shortens the job's pauses, so that a writer outlasts many of them.
+        _tools.Write("sleep", "#!/bin/sh\n[ $1 != 1 ] || set 0.1\nexec /bin/sleep $1\n", executable: true);
         TestSite site = _net.Add("alpha");
         for (int round = 0; round < rounds; round++)
         {
-            RunOrder order = Orders.Single(
-                Job("lsf", $"exec > o; echo 1; {writer}") with { Outputs = [DataRef.Parse("o")] });
+            RunOrder order = Orders.Single(Job("lsf", $"exec > o; echo 1; {writer}") with
+            {
+                Outputs = [DataRef.Parse("o")],
+                Environment = new Dictionary<string, string> { ["PATH"] = _net.Variables["PATH"] },
+            });
 
             await site.Succeed(order);
 
@@ -106,7 +112,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         string flag = _tools.Write("flag", "");
         string stranger = $"env -i A=1 perl -e '$0 = \"x\" x 999; $| = 1; print 1; sleep 1 while -e \"{flag}\"'";
         RunOrder order = Orders.Single(
-            Job("lsf", $"true | {stranger} > ready & until [ -s ready ]; do sleep 0.01; done; touch o") with
+            Job("lsf", $"true | {stranger} > ready 9<&- & until [ -s ready ]; do sleep 0.01; done; touch o") with
             {
                 Outputs = [DataRef.Parse("o")],
             });

@@ -106,7 +106,7 @@ internal static partial class EnclosedWriters
         }
         swarm_give_up() { mkdir {{JobEnclosure.Quote(mark)}} 2>/dev/null; exit 0; }
         swarm_look() {
-          swarm_left= swarm_writing= swarm_streamed= swarm_draining=
+          swarm_left= swarm_writing= swarm_streamed= swarm_draining= swarm_changed=
           set -- /proc/[0-9]*; swarm_listed=$*
           for process do
             case $process in /proc/1|/proc/$$) continue ;; esac
@@ -127,7 +127,7 @@ internal static partial class EnclosedWriters
 
           # A process may have forked and exited before its turn.
           set -- /proc/[0-9]*
-          [ "$*" = "$swarm_listed" ] || swarm_left=yes
+          [ "$*" = "$swarm_listed" ] || swarm_left=yes swarm_changed=yes
         }
         swarm_clock; swarm_began=$swarm_now
         {{(forwardsSignals ? RunForwarding : Run)}}
@@ -145,7 +145,7 @@ internal static partial class EnclosedWriters
           [ "$swarm_left" ] || exit 0
           swarm_first=${swarm_first:-$swarm_streamed}
           [ "$swarm_writing$swarm_streamed$swarm_draining" ] && swarm_seen=$swarm_now
-          [ $((swarm_now - swarm_seen)) -gt 2 ] && swarm_give_up
+          [ $((swarm_now - swarm_seen)) -gt 2 ] && [ -z "$swarm_changed" ] && swarm_give_up
           if [ $swarm_now -gt $swarm_limit ]; then
             [ -z "$swarm_writing" ] && [ "$swarm_streamed" = "$swarm_first" ] && swarm_give_up
             echo "a background process still writes an output; end the script with 'wait'" >&2
