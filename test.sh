@@ -139,7 +139,6 @@ if has end-to-end root browser; then
     start_build publish scripts/publish.sh artifacts/swarm --native
     finish_either publish integration
     start_tests unit 0 UnitTests $((cores > 1 ? cores - 1 : 1)) "${frugal[@]}"
-    finish integration
     finish_build publish
   else
     build publish scripts/publish.sh artifacts/swarm
