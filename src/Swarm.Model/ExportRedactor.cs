@@ -69,8 +69,8 @@ internal static class ExportRedactor
     /// <summary>A value of metadata as <see cref="Text"/>; hidden if its key names a secret.</summary>
     /// <remarks>So are the values of a function, which have no names that would tell.</remarks>
     internal static string Metadata(string key, string value) =>
-        key is FunctionCalls.CallVariable or FunctionCalls.ArgumentsVariable || IsSecret(key, value)
-            ? Hidden : Text(value);
+        key is FunctionCalls.CallVariable or FunctionCalls.ArgumentsVariable or CallKey.Variable
+            || IsSecret(key, value) ? Hidden : Text(value);
 
     /// <summary>A value of metadata without tokens and the secrets of URLs, whatever its key.</summary>
     internal static string MetadataValue(string value) => s_token.Replace(Urls(value), Hidden);

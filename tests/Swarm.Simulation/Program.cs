@@ -60,6 +60,7 @@ try
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),
+        ["edits"] => EditCommand.Run(Console.WriteLine),
         ["leases"] => LeaseCommand.Run(Console.WriteLine),
         ["bad-nodes"] => BadNodeCommand.Run(Console.WriteLine),
         ["waits"] => WaitCommand.Run(Console.WriteLine),

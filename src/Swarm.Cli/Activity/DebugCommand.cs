@@ -21,7 +21,11 @@ internal static class DebugCommand
     /// <param name="Folder">The folder to fill; null for a new one in the current folder.</param>
     /// <param name="Runs">Whether to run the program instead of opening a shell.</param>
     /// <param name="WaitsForDebugger">Whether a function waits for a debugger.</param>
-    internal sealed record Options(ActivitySelector Activity, string? Folder, bool Runs, bool WaitsForDebugger);
+    internal sealed record Options(ActivitySelector Activity, string? Folder, bool Runs, bool WaitsForDebugger)
+    {
+        /// <summary>The campaign file with a function's new code, and its arguments; null for the attempt's.</summary>
+        internal string? Code { get; init; }
+    }
 
     internal static Command Create(CommandBinder binder)
     {
@@ -36,26 +40,34 @@ internal static class DebugCommand
         {
             Description = "Make a C# function print its process id and wait until a debugger is attached",
         };
+        Option<string?> code = new("--code")
+        {
+            Description = "Run a C# function as this campaign file has it now; quote it with the program's arguments",
+            HelpName = "FILE",
+        };
         string[]? next = null;
         Command command = binder.Bind(
             new Command("debug", "Recreate an activity's attempt on this machine, and open a shell there")
             {
-                activity, to, run, wait,
+                activity, to, run, wait, code,
             },
             parsed => new Options(
                 ActivitySelector.Parse(parsed.GetRequiredValue(activity)),
                 parsed.GetValue(to),
                 parsed.GetValue(run),
-                parsed.GetValue(wait)),
+                parsed.GetValue(wait))
+            {
+                Code = parsed.GetValue(code),
+            },
             (options, context, token) => RunAsync(options, context, words => next = words, token));
 
         // The program starts after the handler, so that the agent of --local does not run for as long as the shell.
         AsynchronousCommandLineAction prepare = (AsynchronousCommandLineAction)command.Action!;
         command.SetAction(async (parsed, token) =>
         {
-            int code = await prepare.InvokeAsync(parsed, token);
+            int exitCode = await prepare.InvokeAsync(parsed, token);
             token.ThrowIfCancellationRequested();
-            return next is null ? code : throw Handover.ToUserProgram(next);
+            return next is null ? exitCode : throw Handover.ToUserProgram(next);
         });
         return command;
     }
@@ -68,6 +80,9 @@ internal static class DebugCommand
         using SwarmClient client = context.Connect();
         AttemptSetup attempt = await new AttemptClient(client)
             .ReadAsync(options.Activity.Campaign, options.Activity.Activity, root, cancellationToken);
+        NewCode? code = options.Code is null
+            ? null : await NewCode.ReadAsync(options.Code, attempt.Spec, context, cancellationToken);
+        attempt = code?.ApplyTo(attempt) ?? attempt;
         DebugProgram program = DebugProgram.Of(attempt.Spec, options.WaitsForDebugger);
         string settingsFile = LocalSettings.FileOf(context.Variable);
         AgentOptions settings = AgentHost.OptionsOf(
@@ -79,6 +94,7 @@ internal static class DebugCommand
         using RecreationHost host = new(settings, root, context.Time);
         IReadOnlyList<string> missing =
             await new DebugInputs(client, host, root, attempt.WorkingDir).FetchAsync(attempt.Inputs, cancellationToken);
+        missing = [.. missing, .. code?.Provide(attempt) ?? []];
         DebugLinks.Provide(attempt, cancellationToken);
         RecreatedSoftware software = await host.ProvideAsync(
             SpecOf(attempt, program), attempt.Software, context.Terminal.WriteMessage, cancellationToken);

@@ -112,6 +112,16 @@ internal sealed class CampaignProgram : IDisposable
         return received;
     }
 
+    /// <summary>Runs a program in plan mode to its end, and returns its campaign; null if it has none.</summary>
+    internal async Task<(CampaignNotice Notice, byte[] Campaign)?> PlanAsync(CancellationToken cancellationToken)
+    {
+        Task pump = PumpAsync(cancellationToken);
+        (CampaignNotice Notice, byte[] Campaign)? received = await NextAsync(cancellationToken);
+        await WaitAsync(cancellationToken);
+        await pump;
+        return received;
+    }
+
     /// <summary>Passes on what the program prints until it ends, and then explains errors of the compiler.</summary>
     internal async Task PumpAsync(CancellationToken cancellationToken)
     {

@@ -84,10 +84,7 @@ internal static class PlanCommand
                 ReadsInPlace = true,
             };
         using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
-        Task pump = program.PumpAsync(cancellationToken);
-        (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
-        await program.WaitAsync(cancellationToken);
-        await pump;
+        (CampaignNotice Notice, byte[] Campaign)? received = await program.PlanAsync(cancellationToken);
         context.Terminal.Warn(received?.Notice.Warnings ?? []);
         if (received is not var (notice, bytes))
         {

@@ -149,6 +149,9 @@ public static class ProtocolVersion
     /// <summary>The holder of a canceled attempt reports what it used.</summary>
     public const int CanceledUsage = 24;
 
+    /// <summary>Reuse compares a function's call by its key, which covers only the code that it can reach.</summary>
+    public const int CallKeys = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

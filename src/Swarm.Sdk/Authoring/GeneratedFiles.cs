@@ -9,7 +9,7 @@ internal static class GeneratedFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static readonly string[] s_prefixes = [".swarm-lists-", ".swarm-code-", ".swarm-value-"];
+    private static readonly string[] s_prefixes = [".swarm-lists-", ".swarm-code-", CallKey.ValuePrefix];
     private static readonly TimeSpan s_lifetime = TimeSpan.FromDays(1);
     private static int s_isSwept;
 

@@ -13,9 +13,16 @@ public static class MoveCommand
     /// <exception cref="SimulationException">A checker failed.</exception>
     public static string[] ReasonsAfterMove(bool isChanged, int protocol)
     {
-        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
         LogEntry.CampaignSubmitted first = Campaign("one", Digest.Of([1]), null);
         LogEntry.CampaignSubmitted second = Campaign("two", Digest.Of([(byte)(isChanged ? 2 : 1)]), first.Graph.Id);
+        return ReasonsOfResume(first, second, protocol);
+    }
+
+    /// <summary>The same for any campaign of one activity, and one that resumes it.</summary>
+    internal static string[] ReasonsOfResume(
+        LogEntry.CampaignSubmitted first, LogEntry.CampaignSubmitted second, int protocol)
+    {
+        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
         Simulator simulator = new(1, new SimOptions
         {
             Scale = new SimScale(3, 3, 1, 1, 0),

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -48,7 +49,7 @@ public sealed class MetadataTests
         LogBuilder log = new();
         log.Found("a");
         Fingerprint Of(FrozenCampaign frozen) =>
-            new(log.Submit(CampaignOwner.Local, null, [.. frozen.Graph.Activities]), 0);
+            new(log.Submit(CampaignOwner.Local, null, [.. frozen.Graph.Activities]), 0, ProtocolVersion.Latest);
 
         Assert.True(Of(await FreezeAsync(Annotate)).Matches(Of(await FreezeAsync((_, _) => { }))));
     }

@@ -36,8 +36,8 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
                     await digests.OfOutsideAsync(spec, outside, cancellationToken),
                     spec.IsRepeatable ? InputDigests.HostOf(spec, environment) : environment)
                 : null,
-            spec.Checkpoint is null
-                ? null : InputDigests.Combine(await digests.OfEachAsync(spec, plans, cancellationToken)));
+            spec.Checkpoint is null ? null : InputDigests.Combine(
+                await digests.OfEachAsync(spec, InputDigests.Compared(spec, plans), cancellationToken)));
     }
 
     /// <summary>Reads what an earlier process wrote into the folder of an attempt.</summary>

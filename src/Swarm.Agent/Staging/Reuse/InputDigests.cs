@@ -27,6 +27,11 @@ internal sealed class InputDigests(FileDigestCache shared)
         return environment is { } identity ? Combine([host, identity]) : host;
     }
 
+    /// <summary>The plans of an activity's inputs, without those that its <see cref="CallKey"/> stands for.</summary>
+    internal static IEnumerable<IReadOnlyList<PlannedFile>> Compared(
+        ActivitySpec spec, IEnumerable<IReadOnlyList<PlannedFile>> plans) =>
+        plans.Where((_, index) => !CallKey.Replaces(spec, spec.Inputs[index]));
+
     /// <summary>One digest of several.</summary>
     internal static Digest Combine(IEnumerable<Digest> digests) =>
         Digest.Of(digests.SelectMany(digest => digest.ToArray()).ToArray());

@@ -53,12 +53,13 @@ internal sealed class ResultCache
             return null;
         }
 
+        CallKey? call = CallKey.Of(spec);
         StringBuilder all = new("swarm reuse 1");
         void Add(string kind, IEnumerable<string> values) =>
             all.Append('\0').Append(kind).Append('\0').AppendJoin('\0', values);
         Add("plugin", [spec.Plugin, .. spec.Arguments]);
         Add("options", PairsOf(spec.Options));
-        Add("variables", PairsOf(spec.Environment));
+        Add("variables", PairsOf((call is null ? spec : CallKey.RestOf(spec)).Environment));
         Add("outputs", spec.Outputs.Select(output => output.ToString()));
         Add("folders", [spec.WorkingDirectory?.ToString() ?? "", spec.OutputDirectory?.ToString() ?? ""]);
         Add("cores", [spec.Resources.ToString()]);
@@ -73,7 +74,8 @@ internal sealed class ResultCache
         AddIfAny("stdout", spec.StandardOutput is { } result ? [result] : []);
         AddIfAny("stderr", spec.StandardError is { } error ? [error] : []);
         AddIfAny("fails on", [.. spec.FailurePatterns]);
-        foreach (PlannedFile file in inputs.SelectMany(files => files))
+        AddIfAny("call", call is null ? [] : [call.Values, call.Code]);
+        foreach (PlannedFile file in InputDigests.Compared(spec, inputs).SelectMany(files => files))
         {
             Digest digest = file.Digest ?? (await _outside.DescribeAsync(file.LocalPath!, cancellationToken)).Digest;
             Add("input", [file.Target, digest.ToString(), file.IsDirectory ? "d" : file.Executable ? "x" : ""]);

@@ -8,7 +8,7 @@ namespace Swarm.Core.State.Ledger;
 internal static class ApprovalScope
 {
     /// <summary>Why an approval of an earlier campaign does not count in this one; null if it does.</summary>
-    internal static string? ChangeSince(CampaignRecord earlier, CampaignRecord campaign, int approval)
+    internal static string? ChangeSince(CampaignRecord earlier, CampaignRecord campaign, int approval, int protocol)
     {
         CampaignGraph graph = campaign.Graph;
         string? generator = graph.Activities[approval].GeneratedBy;
@@ -25,7 +25,7 @@ internal static class ApprovalScope
             }
 
             ActivitySpec spec = graph.Activities[index];
-            if (!BlockHooks.IsJoin(spec) && HasChanged(earlier, campaign, spec.Name))
+            if (!BlockHooks.IsJoin(spec) && HasChanged(earlier, campaign, spec.Name, protocol))
             {
                 return $"it releases '{Printable.Of(spec.Name)}', which changed";
             }
@@ -41,14 +41,14 @@ internal static class ApprovalScope
             }
         }
 
-        return generator is not null && needsSameItems && HasChanged(earlier, campaign, generator)
+        return generator is not null && needsSameItems && HasChanged(earlier, campaign, generator, protocol)
             ? "the items of its block changed" : null;
 
         int[] Siblings(ReadOnlySpan<int> children) =>
             [.. children.ToArray().Where(child => graph.Activities[child].GeneratedBy == generator)];
     }
 
-    private static bool HasChanged(CampaignRecord earlier, CampaignRecord campaign, string name) =>
+    private static bool HasChanged(CampaignRecord earlier, CampaignRecord campaign, string name, int protocol) =>
         !earlier.Graph.TryFind(name, out int old) || !campaign.Graph.TryFind(name, out int index)
-        || new Fingerprint(campaign, index).DiffersFrom(new Fingerprint(earlier, old));
+        || new Fingerprint(campaign, index, protocol).DiffersFrom(new Fingerprint(earlier, old, protocol));
 }

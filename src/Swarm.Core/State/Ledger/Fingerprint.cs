@@ -11,7 +11,9 @@ internal sealed class Fingerprint
 {
     private const int MaxNamed = 3;
     private const string MissingItems = "the missing items of a block";
+    private const string Code = "its code";
 
+    private readonly CallKey? _call;
     private readonly List<(string Name, Digest Digest)> _parts = [];
     private readonly HashSet<string> _unknown = new(StringComparer.Ordinal);
 
@@ -24,11 +26,20 @@ internal sealed class Fingerprint
     /// <summary>The fingerprint of an activity with the inputs that it read, or would read now.</summary>
     /// <param name="campaign">Its campaign.</param>
     /// <param name="index">Its index.</param>
+    /// <param name="protocol">The active protocol version.</param>
     /// <param name="ignoresUserPaths">Whether it stays the same if the user's files move.</param>
-    internal Fingerprint(CampaignRecord campaign, int index, bool ignoresUserPaths = false)
+    internal Fingerprint(CampaignRecord campaign, int index, int protocol, bool ignoresUserPaths = false)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
         spec = ignoresUserPaths ? WithoutUserPaths(spec) : spec;
+        _call = protocol >= ProtocolVersion.CallKeys ? CallKey.Of(spec) : null;
+        if (_call is not null)
+        {
+            spec = CallKey.RestOf(spec);
+            Add(Code, [_call.Code]);
+            Add("the values that it gets", [_call.Values]);
+        }
+
         Add("the command", [spec.Plugin, .. spec.Arguments]);
         AddEach("the option", spec.Options);
         AddEach("the variable", spec.Environment);
@@ -89,7 +100,8 @@ internal sealed class Fingerprint
             names.GroupBy(name => HowChanged(name, earlier), LabelOf)
                 .Select(group => Describe([.. group.Distinct()], group.Key)));
 
-        string LabelOf(string name) => _labels.GetValueOrDefault(name) ?? earlier._labels.GetValueOrDefault(name, name);
+        string LabelOf(string name) => name == Code ? NameChangedCode(earlier)
+            : _labels.GetValueOrDefault(name) ?? earlier._labels.GetValueOrDefault(name, name);
     }
 
     // The reuse check compares the content of a file that is read in place.
@@ -124,6 +136,10 @@ internal sealed class Fingerprint
         string subject = string.Join(", ", names.Take(MaxNamed).Select(UserPaths.Shown)) + more;
         return how.Replace("*", subject, StringComparison.Ordinal);
     }
+
+    private string NameChangedCode(Fingerprint earlier) =>
+        _call is not null && earlier._call is not null && _call.ChangedSince(earlier._call).ToArray() is [_, ..] names
+            ? Describe([.. names.Select(name => $"'{Printable.Of(name)}'")], "the code of *") : Code;
 
     // A clause with '*' in place of the parts that differ in this way.
     private string HowChanged(string name, Fingerprint earlier)

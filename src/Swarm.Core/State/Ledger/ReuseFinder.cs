@@ -32,7 +32,7 @@ internal sealed class ReuseFinder(
     {
         if (IsRepeatable(campaign.Graph.Activities[index]) && campaign.Reuse.ProvenanceOf(index).Host is not null)
         {
-            Repeatable.Add(KeyOf(campaign, index, new Fingerprint(campaign, index)), campaign, index);
+            Repeatable.Add(KeyOf(campaign, index), campaign, index);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ReuseFinder(
 
         string? reason = null;
         ReuseCheck? check = FindResumed(campaign, index, ref reason)
-            ?? (isRepeatable ? FindRepeatable(campaign, index, new Fingerprint(campaign, index), view) : null);
+            ?? (isRepeatable ? FindRepeatable(campaign, index, view) : null);
         if (check is null && ResumedBy(campaign).FirstOrDefault() is { } resumed)
         {
             string name = campaign.Graph.Activities[index].Name;
@@ -92,8 +92,9 @@ internal sealed class ReuseFinder(
         spec is { IsRepeatable: true, NeedsApproval: false }
         && spec.Outputs.Count + spec.OutputPatterns.Count > 0 && !spec.Outputs.Any(output => output is DataRef.Uri);
 
-    private static (string, Digest) KeyOf(CampaignRecord campaign, int index, Fingerprint fingerprint) =>
-        (campaign.Owner.Name, fingerprint.KeyWith(campaign.Graph.Activities[index].Resources));
+    private (string, Digest) KeyOf(CampaignRecord campaign, int index) => (
+        campaign.Owner.Name,
+        new Fingerprint(campaign, index, protocol()).KeyWith(campaign.Graph.Activities[index].Resources));
 
     // The user has rejected the older results, for a reason that no fingerprint shows.
     private bool IsStillForced(CampaignRecord campaign, int index)
@@ -153,8 +154,8 @@ internal sealed class ReuseFinder(
                 continue;
             }
 
-            fingerprint ??= new(campaign, index, ignoresUserPaths);
-            Fingerprint before = new(earlier, old, ignoresUserPaths);
+            fingerprint ??= new(campaign, index, protocol(), ignoresUserPaths);
+            Fingerprint before = new(earlier, old, protocol(), ignoresUserPaths);
             string? refusal = fingerprint.Matches(before)
                 ? CheckOrderingDependencies(campaign, spec, earlier) : fingerprint.ChangesSince(before);
             if (state == ActivityState.Completed)
@@ -164,7 +165,7 @@ internal sealed class ReuseFinder(
                 refusal ??= lacksApproval ? "it was not approved" : null;
                 if (spec.NeedsApproval && protocol() >= ProtocolVersion.ExactApprovals)
                 {
-                    refusal ??= ApprovalScope.ChangeSince(earlier, campaign, index);
+                    refusal ??= ApprovalScope.ChangeSince(earlier, campaign, index, protocol());
                 }
 
                 if ((refusal ??= CheckOrigin(origin, spec)) is null)
@@ -221,10 +222,10 @@ internal sealed class ReuseFinder(
     }
 
     // Only the producer can tell whether its programs are still the same, so it has to be a member or a site.
-    private ReuseCheck? FindRepeatable(CampaignRecord campaign, int index, Fingerprint fingerprint, MemberView view)
+    private ReuseCheck? FindRepeatable(CampaignRecord campaign, int index, MemberView view)
     {
         Placement placement = campaign.Graph.Activities[index].Placement;
-        foreach ((ResultOrigin origin, OutputManifest outputs, _) in Repeatable.Of(KeyOf(campaign, index, fingerprint)))
+        foreach ((ResultOrigin origin, OutputManifest outputs, _) in Repeatable.Of(KeyOf(campaign, index)))
         {
             if (origin.Producer.IsSite ? origin.IsAtSiteOf(placement)
                 : view.Find(origin.Producer)?.Capabilities.MatchesPlacement(origin.Producer, placement) == true)

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Values;
+using static Swarm.Sdk.Functions.Code.GeneratedNames;
 
 namespace Swarm.Sdk.Functions.Code;
 
@@ -89,8 +90,6 @@ internal static class Closures
 
     private static string NameOf(FieldInfo variable) =>
         variable.Name.EndsWith("__this", StringComparison.Ordinal) ? "this" : ValueContracts.SourceNameOf(variable);
-
-    private static bool IsScope(Type type) => type.Name.StartsWith("<>c", StringComparison.Ordinal);
 
     private static JsonObject CapturesOf(object scope, ClosureUse use, Func<string, object?, Type, JsonNode> sourceOf)
     {

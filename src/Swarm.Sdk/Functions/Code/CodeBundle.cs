@@ -45,6 +45,16 @@ internal sealed class CodeBundle
     /// <summary>The assemblies that are part of the campaign, as opposed to libraries.</summary>
     internal IEnumerable<Assembly> Own => _assemblies.Where(IsOwn);
 
+    internal CodeGraph Graph => field ??= new([.. Own.OrderBy(one => one.GetName().Name, StringComparer.Ordinal)]);
+
+    /// <summary>The name and a digest of each file that can affect a result.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> Files =>
+        _files.Where(file => !file.Key.EndsWith(".pdb", StringComparison.Ordinal));
+
+    /// <summary>The same without the campaign's own assemblies.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> PackageFiles =>
+        Files.ExceptBy(Own.Select(assembly => $"{assembly.GetName().Name}.dll"), file => file.Key);
+
     internal static bool IsOwn(Assembly assembly) =>
         assembly.GetReferencedAssemblies().Any(name => name.Name == typeof(Campaign).Assembly.GetName().Name);
 
@@ -54,7 +64,7 @@ internal sealed class CodeBundle
             $"the assembly {assembly.GetName().Name} has no file", "do not publish the campaign as a single file");
 
     // A self-contained program has .NET in its own folder, and any other has the frameworks side by side.
-    private static bool IsInstalled(Assembly assembly) =>
+    internal static bool IsInstalled(Assembly assembly) =>
         assembly == typeof(Campaign).Assembly || assembly == typeof(Digest).Assembly
         || (Path.GetDirectoryName(assembly.Location) is { } folder
             && (folder == s_runtime

@@ -1,54 +1,178 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
+using System.Text;
 
 namespace Swarm.Sdk.Functions.Code;
 
-/// <summary>Finds the campaign's methods and fields that a function can reach, by following its calls.</summary>
-internal static class CodeReach
+/// <summary>
+/// The campaign's methods, fields and types that a call can reach: from its functions, and from the types that its
+/// values can have. It errs towards too many.
+/// </summary>
+internal sealed class CodeReach
 {
-    /// <summary>The read-only static fields among them.</summary>
-    /// <param name="function">The function.</param>
-    /// <param name="own">The campaign's assemblies. Any virtual method of theirs counts as called.</param>
-    internal static IEnumerable<FieldInfo> StaticsOf(MethodInfo function, IReadOnlyCollection<Assembly> own) =>
-        From(
-            own.SelectMany(assembly => assembly.GetTypes()).Where(IsWritten)
-                .SelectMany(type => type.GetMethods(Closures.OwnMembers)).Where(one => one.IsVirtual).Append(function),
-            own)
-        .OfType<FieldInfo>().Where(field => field is { IsStatic: true, IsInitOnly: true, DeclaringType: { } type }
-            && IsWritten(type) && !type.ContainsGenericParameters);
+    private readonly CodeGraph _graph;
+    private readonly IReadOnlyList<MethodInfo> _functions;
+    private readonly List<(CodeNode Node, string Label)> _reached = [];
+    private readonly Dictionary<CodeNode, int> _numbers = [];
+    private readonly HashSet<Type> _values = [];
+    private bool _mayGetAnyType;
 
-    /// <summary>The members of the assemblies <paramref name="own"/> that some methods reach.</summary>
-    internal static IEnumerable<MemberInfo> From(IEnumerable<MethodInfo> roots, IReadOnlyCollection<Assembly> own)
+    /// <param name="graph">The campaign's code.</param>
+    /// <param name="functions">The call's function, and those in its values.</param>
+    /// <param name="values">The types of values that no function gets.</param>
+    internal CodeReach(CodeGraph graph, IReadOnlyList<MethodInfo> functions, IEnumerable<Type> values)
     {
-        HashSet<(Module, int)> seen = [];
-        Stack<MemberInfo> open = new(roots);
-        while (open.TryPop(out MemberInfo? member))
+        (_graph, _functions) = (graph, functions);
+        _reached.Add((new CodeNode(functions.Concat(graph.Initializers), graph.Own), ""));
+        Follow(0);
+        int from = _reached.Count;
+        foreach (Type type in functions.SelectMany(ValuesOf).Concat(values))
         {
-            if (member is Type || !own.Contains(member.Module.Assembly)
-                || !seen.Add((member.Module, member.MetadataToken)))
+            AddValue(type);
+        }
+
+        Follow(from);
+
+        // A package may call any method of an object that it is given.
+        for (int next = UsesPackage ? 0 : _reached.Count; next < _reached.Count; next++)
+        {
+            from = _reached.Count;
+            foreach (MethodInfo method in ((_reached[next].Node.Member as Type)?.GetMethods(Closures.OwnMembers) ?? [])
+                .Where(one => one is { IsStatic: false, Name: not ['<', ..] }).OrderBy(one => one.MetadataToken))
             {
-                continue;
+                Add(method, _reached[next].Label);
             }
 
-            yield return member;
-            foreach (MemberInfo next in ReachedFrom(member))
-            {
-                open.Push(next);
-            }
+            Follow(from);
         }
     }
 
-    /// <summary>Whether a type is the author's. The compiler names a file-local one like its own types.</summary>
-    internal static bool IsWritten(Type type) =>
-        type.Name is not ['<', ..] || type.Name.Contains(">F", StringComparison.Ordinal);
+    /// <summary>The nearest come first. Each has the name of the member that its author has written it in.</summary>
+    internal IReadOnlyList<(CodeNode Node, string Label)> Reached => _reached;
 
-    // A static field may hold a lambda of its type's initializer.
-    private static IEnumerable<MemberInfo> ReachedFrom(MemberInfo member) => member switch
+    /// <summary>Whether it may reach any code, as by reflection.</summary>
+    internal bool IsOpaque => _reached.Exists(one => one.Node.IsOpaque);
+
+    /// <summary>Whether its code names a package.</summary>
+    internal bool UsesPackage => _reached.Exists(one => one.Node.UsesPackage);
+
+    /// <summary>Whether it may run a package's code, also as an override in one of its values.</summary>
+    internal bool DependsOnPackages => UsesPackage || _mayGetAnyType;
+
+    /// <summary>The static fields that it uses. Those that only an initializer sets are left out.</summary>
+    internal FieldInfo[] Statics => field ??=
+    [
+        .. _reached.Where(one => one.Node.Member is not ConstructorInfo { IsStatic: true })
+            .SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<FieldInfo>()
+            .Where(one => one is { IsStatic: true, IsInitOnly: true, DeclaringType: { } type }
+                && _graph.Own.Contains(type.Assembly) && GeneratedNames.IsWritten(type)
+                && !type.ContainsGenericParameters)
+            .Distinct(),
+    ];
+
+    /// <summary>The position of a function among <see cref="Reached"/>; 0 for that of a library.</summary>
+    internal int NumberOf(MethodInfo function) =>
+        _graph.Own.Contains(function.Module.Assembly) ? _numbers[_graph.NodeOf(function)] : 0;
+
+    /// <summary>Writes all definitions and which refers to which, so that generated names need not be unique.</summary>
+    internal void Describe(StringBuilder text)
     {
-        MethodBase method => MethodCode.MembersOf(method).Select(one => one.Member).Concat(
-            method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType.GetMethods(Closures.OwnMembers) ?? []),
-        FieldInfo { IsStatic: true, DeclaringType.TypeInitializer: { } initializer } =>
-            ReachedFrom(initializer).OfType<MethodBase>(),
-        _ => [],
+        foreach ((CodeNode node, _) in _reached)
+        {
+            text.Append(node.Digest.ToString()).AppendJoin(' ', node.Next.Select(one => _numbers[_graph.NodeOf(one)]));
+            text.Append(';');
+        }
+
+        // A value that is declared as an object names its type.
+        text.AppendJoin(
+            ' ', _graph.Types.Where(type => _values.Contains(typeof(object)) && GeneratedNames.IsAnonymous(type)));
+    }
+
+    private static IEnumerable<Type> ValuesOf(MethodInfo function) =>
+    [
+        .. function.GetParameters().Select(parameter => parameter.ParameterType), function.ReturnType,
+        .. function.GetGenericArguments(),
+        .. function.IsStatic ? function.DeclaringType!.GenericTypeArguments : [function.DeclaringType!],
+    ];
+
+    private static Type OpenOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
+
+    private static IEnumerable<Type> WithBases(Type? type) => type is null ? [] : WithBases(type.BaseType).Append(type);
+
+    private static string LabelOf(MemberInfo member, string referrer) => member switch
+    {
+        Type type => GeneratedNames.IsWritten(type) ? type.Name.Split('`')[0].Split("__")[^1] : referrer,
+        MethodInfo { Name: ['<', ..] } method when referrer is "" || method.Name.Split(">g__") is [_, _] =>
+            Closures.LabelOf(method),
+        MethodInfo { Name: not ['<', ..], DeclaringType: { } type } when GeneratedNames.IsWritten(type) =>
+            $"{LabelOf(type, "")}.{(member.Name is ['g' or 's', 'e', 't', '_', .. var name] ? name : member.Name)}",
+        MethodInfo { Name: ['<', ..] } or { DeclaringType: null } => referrer,
+        _ => LabelOf(member.DeclaringType, referrer),
     };
+
+    private void Add(MemberInfo member, string referrer)
+    {
+        CodeNode node = _graph.NodeOf(member);
+        if (_numbers.TryAdd(node, _reached.Count))
+        {
+            _reached.Add((node, LabelOf(member, referrer)));
+        }
+    }
+
+    private void Follow(int from)
+    {
+        for (int next = from; next < _reached.Count; next++)
+        {
+            (CodeNode node, string label) = _reached[next];
+            node.Next.ForEach(member => Add(member, label));
+        }
+    }
+
+    // A value was created elsewhere, so it may have a derived type that no reached code names.
+    private void AddValue(Type type)
+    {
+        if (type.HasElementType || type.IsConstructedGenericType)
+        {
+            Type[] parts = type.GetElementType() is { } item ? [item] : [.. type.GenericTypeArguments, OpenOf(type)];
+            Array.ForEach(parts, AddValue);
+            return;
+        }
+
+        // The function of a delegate is known, and futures, files and tasks hold nothing but their type arguments.
+        if (type.IsGenericParameter || type.IsFunctionPointer || type.Assembly == typeof(Campaign).Assembly
+            || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(Task)) || !_values.Add(type))
+        {
+            return;
+        }
+
+        if (_graph.Own.Contains(type.Assembly))
+        {
+            Add(type, "");
+        }
+        else
+        {
+            _mayGetAnyType |= !type.IsSealed || !CodeBundle.IsInstalled(type.Assembly);
+        }
+
+        Type[] derived = [.. DerivedFrom(type)];
+        Array.ForEach([.. FieldsOf(type).Select(one => one.FieldType), .. derived], AddValue);
+
+        // It may have type arguments that its declaration does not show, as a List<T> that is declared as an IList.
+        int known = type.GetGenericArguments().Length;
+        if ((known == 0 && type.IsAbstract && !type.IsSealed && !_graph.Own.Contains(type.Assembly))
+            || Array.Exists(derived, one => one.GetGenericArguments().Length > known))
+        {
+            AddValue(typeof(object));
+        }
+    }
+
+    private IEnumerable<FieldInfo> FieldsOf(Type type) =>
+        from level in WithBases(type)
+        from one in level.GetFields(Closures.OwnMembers).OrderBy(one => one.MetadataToken)
+        where !one.IsStatic
+            && (!GeneratedNames.IsScope(level) || _functions.Any(function => ClosureUse.Of(function).Uses(one)))
+        select one;
+
+    private IEnumerable<Type> DerivedFrom(Type type) => type.IsSealed ? [] : _graph.Types.Where(other =>
+        !other.IsAbstract && (GeneratedNames.IsWritten(other) || GeneratedNames.IsAnonymous(other))
+        && WithBases(other).Concat(other.GetInterfaces()).Any(one => OpenOf(one) == type));
 }

@@ -14,6 +14,9 @@ internal sealed class LocalZone
     private readonly string _name = TimeZoneInfo.Local.Id;
     private readonly Input[] _rules = BundleRules();
 
+    /// <summary>The bundled name of the zone's rules, which is a digest; empty if none are sent.</summary>
+    internal string RulesName => _rules is [var file] ? file.Reference! : "";
+
     /// <summary>Uses the rules that came with a call if this host does not know the zone by name.</summary>
     internal static void Adopt(string folder)
     {

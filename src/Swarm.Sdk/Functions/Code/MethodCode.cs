@@ -9,44 +9,51 @@ internal static class MethodCode
 {
     private const byte TwoBytes = 0xFE;
 
-    private static readonly Dictionary<short, OperandType> s_operands = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
+    private static readonly Dictionary<short, OpCode> s_codes = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
 
     /// <summary>The fields, methods and types that it refers to, and whether it assigns an instance field.</summary>
     internal static IEnumerable<(MemberInfo Member, bool IsAssignment)> MembersOf(MethodBase method) =>
-        from one in OperandsOf(method)
+        from one in InstructionsOf(method)
         where one.Operand is MemberInfo
-        select ((MemberInfo)one.Operand, one.Instruction == OpCodes.Stfld.Value);
+        select ((MemberInfo)one.Operand, one.Code == OpCodes.Stfld);
 
     /// <summary>Its string literals, each with the member that the code names next, if it names one.</summary>
     internal static IEnumerable<(string Text, MemberInfo? Next)> LiteralsOf(MethodBase method)
     {
-        object[] all = [.. OperandsOf(method).Select(one => one.Operand)];
+        object[] all = [.. InstructionsOf(method).Select(one => one.Operand).Where(one => one is not byte[])];
         return from one in all.Index()
                where one.Item is string
                select ((string)one.Item, all.ElementAtOrDefault(one.Index + 1) as MemberInfo);
     }
 
-    private static IEnumerable<(short Instruction, object Operand)> OperandsOf(MethodBase method)
+    /// <summary>Its instructions. An operand is a <see cref="MemberInfo"/>, a string literal, or else bytes.</summary>
+    internal static IEnumerable<(OpCode Code, object Operand)> InstructionsOf(MethodBase method)
     {
-        byte[] code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-        for (int at = 0; at < code.Length;)
+        byte[] body = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        for (int at = 0; at < body.Length;)
         {
-            short instruction = code[at] == TwoBytes ? (short)((code[at++] << 8) | code[at++]) : code[at++];
-            OperandType operand = s_operands[instruction];
-            if (operand is OperandType.InlineField or OperandType.InlineMethod or OperandType.InlineTok
-                or OperandType.InlineString)
-            {
-                int token = BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
-                yield return (instruction, operand == OperandType.InlineString ? method.Module.ResolveString(token)
-                    : method.Module.ResolveMember(
-                        token,
-                        method.DeclaringType?.GetGenericArguments(),
-                        method.IsGenericMethod ? method.GetGenericArguments() : null)!);
-            }
-
-            at += SizeOf(operand, code.AsSpan(at));
+            OpCode code = s_codes[body[at] == TwoBytes ? (short)((body[at++] << 8) | body[at++]) : body[at++]];
+            int size = SizeOf(code.OperandType, body.AsSpan(at));
+            yield return (code, Resolve(method, code.OperandType, body[at..(at + size)]));
+            at += size;
         }
+    }
+
+    private static object Resolve(MethodBase method, OperandType type, byte[] operand)
+    {
+        int token = operand.Length == sizeof(int) ? BinaryPrimitives.ReadInt32LittleEndian(operand) : 0;
+        return type switch
+        {
+            OperandType.InlineString => method.Module.ResolveString(token),
+            OperandType.InlineSig => method.Module.ResolveSignature(token),
+            OperandType.InlineField or OperandType.InlineMethod or OperandType.InlineTok or OperandType.InlineType =>
+                method.Module.ResolveMember(
+                    token,
+                    method.DeclaringType?.GetGenericArguments(),
+                    method.IsGenericMethod ? method.GetGenericArguments() : null)!,
+            _ => operand,
+        };
     }
 
     private static int SizeOf(OperandType operand, ReadOnlySpan<byte> rest) => operand switch

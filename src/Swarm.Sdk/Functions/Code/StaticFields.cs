@@ -17,7 +17,6 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         "pass its value as an argument or a captured variable; a cache belongs in a Lazy that only functions use";
 
     private readonly Dictionary<Assembly, Lazy<Assembly>> _fresh = [];
-    private readonly Dictionary<(MethodInfo, CodeBundle), FieldInfo[]> _used = [];
     private readonly Dictionary<FieldInfo, string?> _digests = [];
 
     /// <summary>Checks the fields of this process against the result of <see cref="Describe"/>.</summary>
@@ -35,13 +34,12 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         }
     }
 
-    /// <summary>The type, name and digest of each field that some functions use.</summary>
-    internal JsonArray Describe(IEnumerable<MethodInfo> functions, CodeBundle code, Func<Type, string> nameOf) =>
+    /// <summary>The type, name and digest of each field that a call uses.</summary>
+    internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf) =>
     [
-        .. from field in functions.SelectMany(function => UsedBy(function, code)).Distinct()
+        .. from field in reach.Statics
            let digest = _digests.TryGetValue(field, out string? known) ? known : _digests[field] = DigestOf(field)
            where digest is not null
-           orderby field.MetadataToken
            select new JsonArray(nameOf(field.DeclaringType!), field.Name, digest),
     ];
 
@@ -51,7 +49,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         if (_fresh.TryAdd(assembly, new(() => LoadAgain(assembly))))
         {
             problems.AddRange(
-                from field in assembly.GetTypes().Where(CodeReach.IsWritten)
+                from field in assembly.GetTypes().Where(GeneratedNames.IsWritten)
                     .SelectMany(type => type.GetFields(Closures.OwnMembers))
                 where field is { IsStatic: true, IsLiteral: false, IsInitOnly: false }
                     && !field.IsDefined(typeof(ThreadStaticAttribute))
@@ -67,9 +65,6 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
 
     private static Assembly LoadAgain(Assembly assembly) =>
         new AssemblyLoadContext("fresh").LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)));
-
-    private FieldInfo[] UsedBy(MethodInfo function, CodeBundle code) => _used.GetValueOrDefault((function, code))
-        ?? (_used[(function, code)] = [.. CodeReach.StaticsOf(function, [.. code.Own])]);
 
     private string? DigestOf(FieldInfo field)
     {

@@ -172,7 +172,7 @@ internal sealed class CallExpander
             ["item"] = types.NameOf(_call.ItemType),
             ["parts"] = maxParts,
         };
-        _writer.Write(split, call, types, [Reading(Scope, one => one.AddFuture(_call.List))]);
+        _writer.Write(split, call, types, [Reading(Scope, one => one.AddFuture(_call.List))], _call.ItemType);
         return split.Writes($"./{ValueFiles.Parts}");
     }
 

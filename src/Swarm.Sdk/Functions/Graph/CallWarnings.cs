@@ -36,8 +36,9 @@ internal static class CallWarnings
         [
             .. from call in calls.DistinctBy(one => one.Draft.Call!.Function.Functions.LastOrDefault())
                let function = call.Draft.Call!.Function
-               from method in CodeReach.From(function.Functions, [.. function.Assemblies.Where(CodeBundle.IsOwn)])
-                   .OfType<MethodBase>()
+               from method in new CodeReach(
+                       new([.. function.Assemblies.Where(CodeBundle.IsOwn)]), function.Functions, [])
+                   .Reached.Select(one => one.Node.Member).OfType<MethodBase>()
                from literal in MethodCode.LiteralsOf(method)
                select (call, literal.Text, literal.Next),
         ];

@@ -12,25 +12,34 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems);
+    private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
+        (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
+
     private LocalZone? _zone;
 
     /// <param name="activity">The activity.</param>
     /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
     /// <param name="function">What those fields refer to.</param>
     /// <param name="arguments">The arguments, or the one list of items.</param>
-    internal void Write(Activity activity, JsonObject call, Argument function, IReadOnlyList<Argument> arguments)
+    /// <param name="values">The types of the values that it reads without giving them to a function.</param>
+    internal void Write(
+        Activity activity, JsonObject call, Argument function, IReadOnlyList<Argument> arguments, params Type[] values)
     {
         Argument[] all = [function, .. arguments];
+        MethodInfo[] functions = [.. all.SelectMany(one => one.Functions)];
         CodeBundle? code = BundleOf(all.SelectMany(one => one.Assemblies));
-        if (code is not null
-            && _statics.Describe(all.SelectMany(one => one.Functions), code, function.NameOf) is [_, ..] statics)
+        CallKeys? keys = code is null ? null : KeysOf(code, [.. functions.Distinct()], values);
+
+        // The bundle has the assemblies of these fields already.
+        if (keys is not null
+            && _statics.Describe(keys.Reach, new Argument(activity.Campaign).NameOf) is [_, ..] statics)
         {
             call["statics"] = statics;
         }
 
-        activity.Env(FunctionCalls.CallVariable, TextOf(call))
-            .Env(FunctionCalls.ArgumentsVariable,
-                TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())])))
+        string described = TextOf(call);
+        string given = TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())]));
+        activity.Env(FunctionCalls.CallVariable, described).Env(FunctionCalls.ArgumentsVariable, given)
             .Reads(WithoutNested([.. all.SelectMany(one => one.Inputs).Distinct()]));
         (_zone ??= new()).AddTo(activity);
         foreach (string item in all.SelectMany(one => one.Items))
@@ -40,7 +49,8 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
 
         if (code is not null)
         {
-            activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs);
+            activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs)
+                .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
         }
     }
 
@@ -54,6 +64,12 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
         HashSet<string?> names = [.. inputs.Select(input => input.Name)];
         return inputs.Where(input => Campaign.Read(input) is not DataRef.Output
             || !RefPath.WithFolders(input.Name ?? "").Skip(1).Any(names.Contains));
+    }
+
+    private CallKeys KeysOf(CodeBundle code, MethodInfo[] functions, Type[] values)
+    {
+        object[] roots = [code, .. functions, .. values];
+        return _keys.GetValueOrDefault(roots) ?? (_keys[roots] = new(new(code.Graph, functions, values), code));
     }
 
     private CodeBundle? BundleOf(IEnumerable<Assembly> used)

@@ -20,6 +20,6 @@ internal static class ValueFiles
     /// <inheritdoc cref="FunctionCalls.Results"/>
     internal const string Results = FunctionCalls.Results;
 
-    /// <summary>The folder of the assemblies, in the working directory.</summary>
-    internal const string Code = ".swarm-code";
+    /// <inheritdoc cref="CallKey.CodeFolder"/>
+    internal const string Code = CallKey.CodeFolder;
 }
