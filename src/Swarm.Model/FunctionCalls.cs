@@ -33,6 +33,9 @@ internal static class FunctionCalls
     /// <summary>What precedes the exception's type, place and message in the last line of standard error.</summary>
     internal const string Threw = "swarm: the function threw ";
 
+    /// <summary>What precedes the warning of a successful call in the last line of standard error.</summary>
+    internal const string Warned = "swarm: the call has a warning: ";
+
     /// <summary>The folder with the results that a call reads, in its working directory.</summary>
     internal const string Results = ".swarm-values";
 

@@ -152,7 +152,7 @@ public sealed partial class Campaign
     public string ToSubCampaign(params Input[] results)
     {
         List<CampaignProblem> problems = [];
-        ActivitySpec[] activities = BlockFreezer.FreezeAll(this, problems);
+        ActivitySpec[] activities = BlockFreezer.FreezeAll(this, problems, []);
         if (StaysAtSite || KeptAtSite.Count > 0)
         {
             // A sub-campaign has no settings that could carry the marks.

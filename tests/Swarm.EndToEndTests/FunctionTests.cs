@@ -377,11 +377,13 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             """;
 
         home.File("k", "x");
+        CommandResult result = await RunAsync(home, campaign, "--local");
+        Assert.Contains("a function has changed the static field 'S.Draws'", result.Output);
         Assert.Collection(
-            LinesOf(await RunAsync(home, campaign, "--local")),
+            LinesOf(result),
             line => Assert.Equal("= 1", line),
             line => Assert.Contains("'S.Local' has another value here", line),
-            line => Assert.Contains("'S.Draws' was changed", line),
+            line => Assert.Equal($"= {new Random(42).Next()}", line),
             line => Assert.Contains("changed the captured file 'k'", line));
         home.File("k", "xx");
         Assert.Equal("= 2", LinesOf(await RunAsync(home, campaign, "--local", "--resume"))[0]);

@@ -131,7 +131,7 @@ internal sealed class JobMonitor(
         ProgramUsage usage = end?.Usage ?? ProgramUsage.None;
         if (end is { Code: 0 })
         {
-            return (true, PluginOutcome.Done with { Usage = usage });
+            return (true, SuccessOf() with { Usage = usage });
         }
 
         if (listing.Error is not null)
@@ -194,11 +194,14 @@ internal sealed class JobMonitor(
         });
     }
 
+    private PluginOutcome SuccessOf() =>
+        ProcessOutcome.DescribeSuccess(FunctionCalls.IsCall(context.Spec) ? Tail(context.ErrorLogPath) : "");
+
     private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)
     {
         if (status.State == JobState.Completed)
         {
-            return PluginOutcome.Done;
+            return SuccessOf();
         }
 
         string job = $"job {id}{(index is null ? "" : $"_{index}")} of {system.Title}";

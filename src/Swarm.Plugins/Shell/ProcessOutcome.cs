@@ -44,6 +44,11 @@ internal static partial class ProcessOutcome
             ?? Describe(result with { ErrorTail = WithoutFrames(errorTail) }, limit, place);
     }
 
+    /// <summary>A success, with the warning that a function host may have written last.</summary>
+    internal static PluginOutcome DescribeSuccess(string errorTail) =>
+        errorTail.Split(FunctionCalls.Warned) is [_, .., var warning]
+            ? PluginOutcome.Done with { Warning = warning.Split('\n')[0] } : PluginOutcome.Done;
+
     /// <summary>The failure of a program that exited with 0, for a reason that may have a second line.</summary>
     internal static PluginOutcome DescribeMatch(string match) => new(ErrorCode.ExitCode, $"exit code 0, but {match}")
     {
@@ -95,7 +100,7 @@ internal static partial class ProcessOutcome
         return result switch
         {
             { FailureMatch: { } match } => DescribeMatch(match),
-            { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
+            { End: ProcessEnd.Exited, ExitCode: 0 } => DescribeSuccess(result.ErrorTail),
             { End: ProcessEnd.OutOfMemory } => Failed(
                 ErrorCode.OutOfMemory,
                 "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",

@@ -5,8 +5,9 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Converts the drafts of a campaign or a body to specs. A block becomes a generator and its join.</summary>
 internal static class BlockFreezer
 {
-    internal static ActivitySpec[] FreezeAll(Campaign campaign, List<CampaignProblem> problems) =>
-        CallExpander.WithoutUnusedJoins(campaign, FreezeAll(campaign, problems, new CallWriter(problems)));
+    internal static ActivitySpec[] FreezeAll(
+        Campaign campaign, List<CampaignProblem> problems, List<string> warnings) =>
+        CallExpander.WithoutUnusedJoins(campaign, FreezeAll(campaign, problems, new CallWriter(problems, warnings)));
 
     private static ActivitySpec[] FreezeAll(Campaign scope, List<CampaignProblem> problems, CallWriter calls)
     {

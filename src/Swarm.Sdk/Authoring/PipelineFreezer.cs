@@ -40,7 +40,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         }
 
         ImpliesResume = options.Rerun.Count > 0;
-        ActivitySpec[] all = new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems));
+        ActivitySpec[] all = new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems, Warnings));
         ActivitySpec[] activities = new StepSelection(problems, Warnings).Apply(all, options.Until, options.Rerun);
         LeftOut = options.Until.Count == 0 ? []
             : [.. all.Select(one => one.Name).Except(activities.Select(one => one.Name))];

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Reflection.Emit;
 using System.Text;
 
 namespace Swarm.Sdk.Functions.Code;
@@ -63,11 +64,24 @@ internal sealed class CodeReach
     [
         .. _reached.Where(one => one.Node.Member is not ConstructorInfo { IsStatic: true })
             .SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<FieldInfo>()
-            .Where(one => one is { IsStatic: true, IsInitOnly: true, DeclaringType: { } type }
+            .Concat(IsOpaque ? _graph.Types.SelectMany(AssignableFieldsOf) : [])
+            .Where(one => one is { IsStatic: true, IsLiteral: false, DeclaringType: { } type }
                 && _graph.Own.Contains(type.Assembly) && GeneratedNames.IsWritten(type)
-                && !type.ContainsGenericParameters)
+                && !one.IsDefined(typeof(ThreadStaticAttribute)))
             .Distinct(),
     ];
+
+    /// <summary>The instructions with a static field in the code that it cannot reach.</summary>
+    internal IEnumerable<OpCode> UsesElsewhere(FieldInfo field) =>
+        from type in _graph.Types
+        where !field.IsPrivate || IsWithin(type, OpenOf(field.DeclaringType!))
+        from method in type.GetMembers(Closures.OwnMembers).OfType<MethodBase>()
+        let node = _graph.NodeOf(method)
+        where !_numbers.ContainsKey(node) && !method.HasSameMetadataDefinitionAs(
+            field.DeclaringType!.TypeInitializer ?? (MemberInfo)field)
+        from one in node.Instructions
+        where one.Operand is FieldInfo used && used.HasSameMetadataDefinitionAs(field)
+        select one.Code;
 
     /// <summary>The position of a function among <see cref="Reached"/>; 0 for that of a library.</summary>
     internal int NumberOf(MethodInfo function) =>
@@ -93,6 +107,12 @@ internal sealed class CodeReach
         .. function.GetGenericArguments(),
         .. function.IsStatic ? function.DeclaringType!.GenericTypeArguments : [function.DeclaringType!],
     ];
+
+    private static IEnumerable<FieldInfo> AssignableFieldsOf(Type type) =>
+        type.GetFields(Closures.OwnMembers).Where(one => !one.IsInitOnly).OrderBy(one => one.MetadataToken);
+
+    private static bool IsWithin(Type? type, Type outer) =>
+        type is not null && (type == outer || IsWithin(type.DeclaringType, outer));
 
     private static Type OpenOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
 

@@ -25,13 +25,14 @@ internal sealed class StateDigest
     /// <exception cref="TargetInvocationException">The field's initializer has thrown.</exception>
     internal static string Of(FieldInfo field) => Of(field, PropertyOf(field, "IsValueCreated") is true);
 
-    /// <summary>Whether a field has the digest that it has in the program.</summary>
-    internal static bool Matches(FieldInfo field, string digest) =>
-        Of(field, digest.StartsWith(Created, StringComparison.Ordinal)) == digest;
+    /// <summary>The digest to compare with that in the program, which says whether a Lazy counts.</summary>
+    internal static string Like(FieldInfo field, string digest) =>
+        Of(field, digest.StartsWith(Created, StringComparison.Ordinal));
 
     private static string Of(FieldInfo field, bool isCreated) => isCreated
         ? $"{Created}{new StateDigest().Of(PropertyOf(field, "Value"), 0):x}"
-        : $"{new StateDigest().Of(field.GetValue(null), 0):x}";
+        : $"{new StateDigest().Of(field.GetValue(null), 0):x}"
+            + (field.IsInitOnly || field.GetValue(null) is null ? "" : " set");
 
     private static object? PropertyOf(FieldInfo field, string name) =>
         field.FieldType.Name is "Lazy`1" or "ThreadLocal`1" && field.GetValue(null) is { } deferred

@@ -1,89 +1,103 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
+using System.Reflection.Emit;
 using System.Runtime.Loader;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
 
 /// <summary>
-/// Ensures that a function sees the same static data as the campaign's program, which its process has not run.
+/// Ensures at dispatch that a function starts with the same static data as the campaign's program, which its process
+/// has not run.
 /// </summary>
-/// <param name="problems">Receives what dispatch can already refuse.</param>
-internal sealed class StaticFields(List<CampaignProblem> problems)
+/// <param name="problems">Receives the fields that would differ.</param>
+/// <param name="warnings">Receives those that differ only because the program has run the same code.</param>
+internal sealed class StaticFields(List<CampaignProblem> problems, List<string> warnings)
 {
-    private const string Remedy =
-        "pass its value as an argument or a captured variable; a cache belongs in a Lazy that only functions use";
+    internal const string Remedy = "pass its value as an argument or a captured variable";
 
-    private readonly Dictionary<Assembly, Lazy<Assembly>> _fresh = [];
-    private readonly Dictionary<FieldInfo, string?> _digests = [];
+    internal const string OnlyForCaches = "That is right for a cache, but not for a counter, a sum or a Random";
 
-    /// <summary>Checks the fields of this process against the result of <see cref="Describe"/>.</summary>
-    /// <exception cref="InvalidOperationException">One differs; <paramref name="cause"/> says why.</exception>
-    internal static void Require(JsonElement described, Func<string, Type> typeOf, string cause)
-    {
-        foreach (JsonElement one in described.EnumerateArray())
-        {
-            FieldInfo field = typeOf(one[0].GetString()!).GetField(one[1].GetString()!, Closures.OwnMembers)!;
-            RuntimeHelpers.RunClassConstructor(field.DeclaringType!.TypeHandle);
-            if (!StateDigest.Matches(field, one[2].GetString()!))
-            {
-                throw new InvalidOperationException($"{NameOf(field)} {cause}: {Remedy}");
-            }
-        }
-    }
+    private readonly Dictionary<(Assembly, int), Module> _copies = [];
+    private readonly Dictionary<(CodeReach, FieldInfo), string?> _digests = [];
+    private readonly Dictionary<FieldInfo, (string Here, string Fresh)?> _states = [];
+    private readonly HashSet<FieldInfo> _reported = [];
+
+    internal static string NameOf(FieldInfo field) =>
+        $"the static field '{field.DeclaringType!.Name}.{ValueContracts.SourceNameOf(field)}'";
 
     /// <summary>The type, name and digest of each field that a call uses.</summary>
     internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf) =>
     [
         .. from field in reach.Statics
-           let digest = _digests.TryGetValue(field, out string? known) ? known : _digests[field] = DigestOf(field)
+           let digest = _digests.TryGetValue((reach, field), out string? known)
+               ? known : _digests[(reach, field)] = Check(field, reach)
            where digest is not null
            select new JsonArray(nameOf(field.DeclaringType!), field.Name, digest),
     ];
 
-    /// <summary>Refuses the assignable fields of one of the campaign's assemblies.</summary>
-    internal void Add(Assembly assembly)
+    // The digest that the field has where the call starts; null if that is not known.
+    private string? Check(FieldInfo field, CodeReach reach)
     {
-        if (_fresh.TryAdd(assembly, new(() => LoadAgain(assembly))))
+        bool isOpen = field.DeclaringType!.ContainsGenericParameters;
+        if (!field.IsInitOnly && (isOpen || reach.UsesElsewhere(field).Contains(OpCodes.Stsfld)))
         {
-            problems.AddRange(
-                from field in assembly.GetTypes().Where(GeneratedNames.IsWritten)
-                    .SelectMany(type => type.GetFields(Closures.OwnMembers))
-                where field is { IsStatic: true, IsLiteral: false, IsInitOnly: false }
-                    && !field.IsDefined(typeof(ThreadStaticAttribute))
-                select new CampaignProblem(
-                    null,
-                    $"{NameOf(field)} can be assigned, but functions see only its initial value",
-                    "make it const or readonly, or a local variable that functions capture"));
+            Refuse(field, "can be assigned outside the function, which sees only its initial value");
+            return null;
         }
+
+        (string Here, string Fresh)? state = isOpen ? null
+            : _states.TryGetValue(field, out (string, string)? known) ? known : _states[field] = StateOf(field);
+        if (state is not var (here, fresh) || here == fresh)
+        {
+            return state?.Here;
+        }
+
+        // The program can have changed such a field only by running the function's own code. A property shows it.
+        if (field.Name is ['<', ..] || reach.UsesElsewhere(field).Any() || DigestInCopy(field, 2, here) != fresh)
+        {
+            Refuse(field, "has changed, or starts differently each time");
+        }
+        else if (_reported.Add(field))
+        {
+            warnings.Add($"your program has changed {NameOf(field)}, but functions start with its initial value. "
+                + OnlyForCaches);
+        }
+
+        return fresh;
     }
 
-    private static string NameOf(FieldInfo field) =>
-        $"the static field '{field.DeclaringType!.Name}.{ValueContracts.SourceNameOf(field)}'";
+    private void Refuse(FieldInfo field, string cause)
+    {
+        CampaignProblem problem = new(null, $"{NameOf(field)} {cause}", Remedy);
+        problems.AddRange(problems.Contains(problem) ? [] : [problem]);
+    }
 
-    private static Assembly LoadAgain(Assembly assembly) =>
-        new AssemblyLoadContext("fresh").LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)));
-
-    private string? DigestOf(FieldInfo field)
+    private (string, string)? StateOf(FieldInfo field)
     {
         try
         {
-            string digest = StateDigest.Of(field);
-            Module fresh = _fresh[field.Module.Assembly].Value.ManifestModule;
-            if (!field.DeclaringType!.IsGenericType
-                && !StateDigest.Matches(fresh.ResolveField(field.MetadataToken)!, digest))
-            {
-                problems.Add(new(null, $"{NameOf(field)} has changed, or starts differently each time", Remedy));
-            }
-
-            return digest;
+            string here = StateDigest.Of(field);
+            return (here, field.DeclaringType!.IsGenericType ? here : DigestInCopy(field, 1, here));
         }
         catch (Exception elsewhere) when (elsewhere is TargetInvocationException or TypeInitializationException)
         {
             // Its initializer works only where the functions run, so the program has no value to compare.
             return null;
         }
+    }
+
+    private string DigestInCopy(FieldInfo field, int copy, string here)
+    {
+        Assembly assembly = field.Module.Assembly;
+        if (!_copies.TryGetValue((assembly, copy), out Module? module))
+        {
+            AssemblyLoadContext context = new("fresh");
+            context.Resolving += (_, name) => AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName(name);
+            _copies[(assembly, copy)] = module = (assembly.Location is [_, ..] path ? context.LoadFromAssemblyPath(path)
+                : context.LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)))).ManifestModule;
+        }
+
+        return StateDigest.Like(module.ResolveField(field.MetadataToken)!, here);
     }
 }

@@ -8,10 +8,11 @@ namespace Swarm.Sdk.Functions.Graph;
 
 /// <summary>Writes a call into the variables and inputs of an activity.</summary>
 /// <param name="problems">Receives what is wrong with the code, once for a whole campaign.</param>
-internal sealed class CallWriter(List<CampaignProblem> problems)
+/// <param name="warnings">Receives what may mean something else in a function.</param>
+internal sealed class CallWriter(List<CampaignProblem> problems, List<string> warnings)
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
-    private readonly StaticFields _statics = new(problems);
+    private readonly StaticFields _statics = new(problems, warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
 
@@ -78,13 +79,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
         string key = string.Join('\n', roots.Select(assembly => assembly.ManifestModule.ModuleVersionId));
         try
         {
-            if (!_bundles.TryGetValue(key, out CodeBundle? bundle))
-            {
-                bundle = _bundles[key] = new CodeBundle(roots);
-                Array.ForEach([.. bundle.Own], _statics.Add);
-            }
-
-            return bundle;
+            return _bundles.GetValueOrDefault(key) ?? (_bundles[key] = new CodeBundle(roots));
         }
         catch (UnsendableException bad)
         {

@@ -114,7 +114,7 @@ internal sealed partial class CallRun
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
         Type result = ValueContracts.ResultOf(invoke, mode == CallMode.Call);
-        RequireStatics(call, "has another value here than in the campaign's program");
+        _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
         SharedFunction function = new(
@@ -133,9 +133,12 @@ internal sealed partial class CallRun
         }
 
         RequireFilesUnchanged(result);
-        RequireStatics(call, "was changed by the function, which only some other calls would see");
         RequireNoChildren();
         _process.Restore();
+        if (_code.Statics.End(call) is { } warning)
+        {
+            Console.Error.WriteLine($"{FunctionCalls.Warned}{warning}");
+        }
     }
 
     private object ReadFunction(JsonElement source, Type type, Action<string?, object?, Type> onCapture)
@@ -172,14 +175,6 @@ internal sealed partial class CallRun
         {
             throw new InvalidOperationException(
                 $"A call has changed the captured file '{name}', which is an input. Write to a copy, or to a Result.");
-        }
-    }
-
-    private void RequireStatics(JsonElement call, string cause)
-    {
-        if (call.TryGetProperty("statics", out JsonElement statics))
-        {
-            StaticFields.Require(statics, _code.TypeOf, cause);
         }
     }
 

@@ -13,6 +13,8 @@ internal sealed class CodeContext(bool loadsFiles) : AssemblyLoadContext("campai
     /// <summary>The working directory of the current call.</summary>
     internal string Folder { get; set; } = "";
 
+    internal StaticWatch Statics => field ??= new(TypeOf);
+
     internal Type TypeOf(string name)
     {
         lock (_types)

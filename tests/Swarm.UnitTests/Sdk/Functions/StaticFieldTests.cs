@@ -1,0 +1,87 @@
+using System.Reflection;
+using System.Text.Json;
+using Swarm.Model;
+using Swarm.Plugins.Shell;
+using Swarm.Sdk;
+using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Hosting;
+using Swarm.Tests;
+using Xunit;
+
+namespace Swarm.UnitTests.Sdk.Functions;
+
+/// <summary>A cache in a static field works, and no other change of one is silent.</summary>
+[Collection(nameof(ProcessSettings))]
+public sealed class StaticFieldTests : IDisposable
+{
+    private const string Types = """
+        static class S
+        {
+            static Dictionary<int, long> s_known = [];
+            static Version? s_model;
+            static readonly List<int> s_settings = [];
+            static readonly long s_seed = Random.Shared.NextInt64();
+            public static Uri Address = new("urn:b");
+            public static List<int> Shown { get; } = [];
+            public static int Unused { get; set; }
+            public static long Of(int n) => s_known.TryGetValue(n, out long v) ? v : s_known[n] = n;
+            public static int Predict(int n) => (s_model ??= new(1, 2)).Major;
+            public static void Configure() => s_settings.Add(1);
+            public static int Configured(int n) => s_settings.Count;
+            public static long Seeded(int n) => s_seed;
+        }
+        """;
+
+    private static readonly Dictionary<int, int> s_known = [];
+    private static Uri s_address = new("urn:b");
+
+    private readonly CompiledCampaigns _programs = new();
+
+    public void Dispose() => _programs.Dispose();
+
+    [Theory]
+    [InlineData("S.Unused = 1;", "S.Of", "")]
+    [InlineData("", "S.Predict", "")]
+    [InlineData("S.Of(1);", "S.Of", "your program has changed the static field 'S.s_known'")]
+    [InlineData("S.Predict(1);", "S.Predict", "your program has changed the static field 'S.s_model'")]
+    public async Task A_cache_is_dispatched_also_if_the_program_has_used_it(string use, string function, string warning)
+    {
+        Campaign campaign = _programs.Run($"{use} _ = c.Step(\"a\").Call({function}, 1);", Types).Campaign;
+
+        Assert.Equal(warning, string.Concat((await campaign.FreezeAsync(default)).Warnings).Split(',')[0]);
+    }
+
+    [Theory]
+    [InlineData("S.Configure();", "S.Configured", "'S.s_settings' has changed")]
+    [InlineData("S.Shown.Add(1);", "n => S.Shown.Count", "'S.Shown' has changed")]
+    [InlineData("S.Address = new(\"urn:d\");", "n => S.Address.Scheme", "'S.Address' can be assigned")]
+    [InlineData("", "S.Seeded", "'S.s_seed' has changed, or starts differently")]
+    public async Task A_setting_of_the_program_is_refused(string use, string function, string problem)
+    {
+        Campaign campaign = _programs.Run($"{use} _ = c.Step(\"a\").Call({function}, 1);", Types).Campaign;
+
+        CampaignInvalidException refusal =
+            await Assert.ThrowsAsync<CampaignInvalidException>(() => campaign.FreezeAsync(default));
+
+        Assert.Contains(problem, Assert.Single(refusal.Problems).What);
+    }
+
+    [Theory]
+    [InlineData(nameof(s_known))]
+    [InlineData(nameof(s_address))]
+    public void Each_call_after_a_change_succeeds_with_a_warning(string name)
+    {
+        FieldInfo field = typeof(StaticFieldTests).GetField(name, Closures.OwnMembers)!;
+        JsonElement call = JsonElement.Parse($$"""{"statics": [["", "{{name}}", "{{StateDigest.Of(field)}}"]]}""");
+        StaticWatch watch = new(_ => typeof(StaticFieldTests));
+        watch.Begin(call);
+        Assert.Null(watch.End(call));
+
+        (s_known[s_known.Count], s_address) = (1, new($"{s_address}b"));
+        string? first = watch.End(call);
+        watch.Begin(call);
+
+        Assert.Contains(name, first);
+        Assert.Equal(first, ProcessOutcome.DescribeSuccess($"x{FunctionCalls.Warned}{watch.End(call)}\n").Warning);
+    }
+}
