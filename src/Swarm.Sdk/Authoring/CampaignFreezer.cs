@@ -63,7 +63,6 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             [
                 .. pipeline.Warnings,
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
-                .. Functions.Graph.CallWarnings.For(campaign),
                 .. ProjectBinder.WarningsFor(withBodies),
                 .. campaign.Projects.Values.Select(project => project.Warning).OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),

@@ -18,15 +18,6 @@ internal static class MethodCode
         where one.Operand is MemberInfo
         select ((MemberInfo)one.Operand, one.Code == OpCodes.Stfld);
 
-    /// <summary>Its string literals, each with the member that the code names next, if it names one.</summary>
-    internal static IEnumerable<(string Text, MemberInfo? Next)> LiteralsOf(MethodBase method)
-    {
-        object[] all = [.. InstructionsOf(method).Select(one => one.Operand).Where(one => one is not byte[])];
-        return from one in all.Index()
-               where one.Item is string
-               select ((string)one.Item, all.ElementAtOrDefault(one.Index + 1) as MemberInfo);
-    }
-
     /// <summary>Its instructions. An operand is a <see cref="MemberInfo"/>, a string literal, or else bytes.</summary>
     internal static IEnumerable<(OpCode Code, object Operand)> InstructionsOf(MethodBase method)
     {

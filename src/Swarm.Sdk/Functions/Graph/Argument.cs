@@ -50,9 +50,6 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     /// <summary>The variables that its functions capture, each with its source.</summary>
     internal List<(string Name, string Source)> Captured { get; } = [];
 
-    /// <summary>A file of this machine that it names in a string; null for none.</summary>
-    internal string? HostPath { get; private set; }
-
     /// <summary>The argument that consists of some others.</summary>
     internal static Argument Of(
         Campaign scope, IReadOnlyList<Argument> parts, Func<IEnumerable<JsonNode>, JsonNode> join)
@@ -82,7 +79,6 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         }
 
         ReadOnlySpan<byte> json = bytes.GetBuffer().AsSpan(0, (int)bytes.Length);
-        HostPath ??= CallWarnings.FindPathIn(json);
         if (scope.Level > 0)
         {
             Items.UnionWith(Placeholders.Any.Matches(Encoding.UTF8.GetString(json)).Select(match => match.Value));

@@ -53,10 +53,6 @@ internal sealed class CallDraft
 
     internal bool WritesFiles => Function.Outputs.Count > 0 || Items is CallItems.Given { WritesFiles: true };
 
-    /// <inheritdoc cref="Argument.HostPath"/>
-    internal string? HostPath => Function.HostPath ?? (Items as CallItems.Given)?.HostPath
-        ?? Arguments.Find(one => one.HostPath is not null)?.HostPath;
-
     /// <summary>What cannot be sent, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
 

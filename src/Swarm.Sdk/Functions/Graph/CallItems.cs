@@ -31,8 +31,6 @@ internal abstract class CallItems(Type type)
 
         internal bool WritesFiles { get; } = items.Any(item => item.Outputs.Count > 0);
 
-        internal string? HostPath => Array.Find(items, item => item.HostPath is not null)?.HostPath;
-
         // Unlike a position, an item's name or values still name its activity when others come and go.
         private string[] Keys => field ??= TryKeys(NameOf) ?? TryKeys(json => json) ?? [];
 

@@ -13,6 +13,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems, warnings);
+    private readonly CallWarnings _warnings = new(warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
 
@@ -52,6 +53,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
         {
             activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs)
                 .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
+            _warnings.Check(activity, keys.Reach, [described, given]);
         }
     }
 

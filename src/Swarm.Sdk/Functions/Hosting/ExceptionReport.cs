@@ -32,6 +32,8 @@ internal static class ExceptionReport
         }
 
         string message = Printable.Of(failure.Message.ReplaceLineEndings(" "), MaxMessageLength);
+        message += failure is DirectoryNotFoundException or FileNotFoundException { FileName: ['/', ..] }
+            ? " A function gets only the files that it takes or captures." : "";
         Type type = failure.GetType();
         string? name = type.IsGenericType ? type.Name : type.FullName;
         error.WriteLine($"{FunctionCalls.Threw}{name}{PlaceOf(failure)}: {message}");
