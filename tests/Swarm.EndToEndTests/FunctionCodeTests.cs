@@ -38,4 +38,52 @@ public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) 
         Assert.Equal(["= 5"], LinesOf(resumed));
         Assert.All([1, 2, 3], seed => Assert.Equal("x", File.ReadAllText($"{swarm.ExecutionLog}{seed}")));
     }
+
+    [RequiresTool("nats-server", "dotnet")]
+    [Trait("Tier", "Full")]
+    public async Task A_package_comes_whole_and_may_be_another_version_of_one_that_the_sdk_uses()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        TestHome home = swarm.Home;
+        Array.ForEach(["p/lib", "p/app"], folder => Directory.CreateDirectory(home.File(folder)));
+        home.File("p/lib/Words.de.resx", """<root><data name="yes"><value>ja</value></data></root>""");
+        home.File("p/lib/table.txt", "42");
+        home.File("p/lib/Google.Protobuf.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework><Version>99.0.0</Version></PropertyGroup>
+              <ItemGroup><None Update="table.txt" Link="data/table.txt" CopyToOutputDirectory="Always" /></ItemGroup>
+            </Project>
+            """);
+        home.File("p/lib/Tool.cs", """
+            using System.IO;
+            public static class Tool
+            {
+                static readonly System.Reflection.Assembly s_own = typeof(Tool).Assembly;
+                static readonly string s_base = System.AppContext.BaseDirectory;
+                public static string Describe(int unused) => string.Join(
+                    ' ',
+                    s_own.GetName().Version.Major,
+                    File.ReadAllText($"{s_base}data/table.txt"),
+                    File.ReadAllText($"{Path.GetDirectoryName(s_own.Location)}/data/table.txt"),
+                    new System.Resources.ResourceManager("Google.Protobuf.Words", s_own).GetString("yes", new("de")));
+            }
+            """);
+        home.File("p/app/c.cs", """
+            #:project ../lib/Google.Protobuf.csproj
+            #:property PredefinedCulturesOnly=false
+            var c = new Swarm.Sdk.Campaign("whole");
+            var all = c.Step("use").Map(Enumerable.Range(0, 20), n => (Tool.Describe(n), Environment.ProcessId))
+                .Configure(a => a.Env("DOTNET_SYSTEM_GLOBALIZATION_PREDEFINED_CULTURES_ONLY", "false"));
+            await c.DispatchAsync();
+            Console.WriteLine($"= {Tool.Describe(0)}");
+            Console.WriteLine($"= {(await all).Select(one => one.Item1).Distinct().Single()}");
+            Console.WriteLine($"= warm {(await all).Distinct().Count() < 20}");
+            """);
+
+        await using ChildProgram program = home.Start(["campaign", "run", "p/app/c.cs"]);
+        CommandResult result = (await program.WaitAsync(Limit)).AssertSuccess();
+
+        Assert.Equal(["= 99 42 42 ja", "= 99 42 42 ja", "= warm True"], LinesOf(result));
+        Assert.DoesNotContain("warning", result.Output + result.Error, StringComparison.OrdinalIgnoreCase);
+    }
 }

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using System.Text;
 using Swarm.Sdk.Authoring;
@@ -7,21 +6,33 @@ using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
 
-/// <summary>The assemblies that some functions need, without those of .NET and Swarm, as bundled inputs.</summary>
+/// <summary>The assemblies and packages that some functions need, without .NET and Swarm, as bundled inputs.</summary>
 internal sealed class CodeBundle
 {
+    // Each activity stages them, and a folder beyond this probably holds more than a build.
+    private const int MaxContentFiles = 1000;
+    private const long MaxContentBytes = 256L << 20;
+
     private static readonly string s_runtime = Path.GetDirectoryName(typeof(object).Assembly.Location) ?? "";
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     private readonly HashSet<Assembly> _assemblies = [];
 
-    /// <summary>Stores the assemblies, those that they refer to, and those of their packages.</summary>
+    /// <summary>Stores the assemblies, those that they refer to, and the files of their packages.</summary>
     /// <exception cref="UnsendableException">One has no file.</exception>
     internal CodeBundle(IEnumerable<Assembly> roots)
     {
         foreach (Assembly root in roots)
         {
             Add(root);
+        }
+
+        // A function that is a package's own method refers to no assembly of the program.
+        Assembly[] programs = _assemblies.Count > 0 && !Own.Any() && Assembly.GetEntryAssembly() is { } entry
+            ? [entry] : [.. _assemblies];
+        foreach (Assembly program in programs)
+        {
+            AddPackages(program);
         }
 
         foreach (string folder in _assemblies.Select(one => Path.GetDirectoryName(one.Location)).OfType<string>()
@@ -38,6 +49,9 @@ internal sealed class CodeBundle
     internal static (Assembly Program, byte[] Image)? Hosted { get; set; }
 
     internal Input[] Inputs { get; }
+
+    /// <summary>Why some files are not sent; null if all are.</summary>
+    internal string? Warning { get; private set; }
 
     /// <summary>A digest of all files.</summary>
     internal string Key { get; }
@@ -85,7 +99,41 @@ internal sealed class CodeBundle
             Store($"{assembly.GetName().Name}.pdb", File.ReadAllBytes(symbols));
         }
 
-        foreach (AssemblyName reference in assembly.GetReferencedAssemblies().Concat(PackageAssemblies.Of(assembly)))
+        AddByName(assembly.GetReferencedAssemblies(), assembly);
+    }
+
+    private void AddPackages(Assembly program)
+    {
+        if (BuildFolder.Of(program) is not { } build)
+        {
+            return;
+        }
+
+        AddByName(build.Assemblies, program);
+        string[] content = [.. build.FindContent().Take(MaxContentFiles + 1)];
+        if (content.Length > MaxContentFiles
+            || content.Sum(path => new FileInfo(Path.Combine(build.Folder, path)).Length) > MaxContentBytes)
+        {
+            content = [];
+            Warning = $"functions do not get the data files in '{Printable.Of(build.Folder)}', which are more than "
+                + $"{MaxContentFiles} or {MaxContentBytes >> 20} MiB; pass those that they need as a FileInfo";
+        }
+
+        foreach (string path in build.Assets.Concat(content).Where(path => !_files.ContainsKey(path)))
+        {
+            string file = Path.Combine(build.Folder, path);
+            Store(path, File.ReadAllBytes(file));
+            if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute))
+            {
+                string stored = GeneratedFiles.PathOf(_files[path])!;
+                File.SetUnixFileMode(stored, File.GetUnixFileMode(stored) | UnixFileMode.UserExecute);
+            }
+        }
+    }
+
+    private void AddByName(IEnumerable<AssemblyName> references, Assembly assembly)
+    {
+        foreach (AssemblyName reference in references)
         {
             try
             {
@@ -100,8 +148,7 @@ internal sealed class CodeBundle
 
     private void AddNativeLibraries(string folder)
     {
-        string platform = $"linux-{RuntimeInformation.ProcessArchitecture}".ToLowerInvariant();
-        foreach (string library in new[] { folder, Path.Combine(folder, "runtimes", platform, "native") }
+        foreach (string library in new[] { folder, Path.Combine(folder, "runtimes", BuildFolder.Platform, "native") }
             .Where(Directory.Exists).SelectMany(one => Directory.EnumerateFiles(one, "*.so*"))
             .Where(file => Path.GetFileName(file).Split('.').Contains("so")))
         {

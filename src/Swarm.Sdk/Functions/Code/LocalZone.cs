@@ -6,8 +6,11 @@ namespace Swarm.Sdk.Functions.Code;
 /// <summary>Gives functions the time zone of the campaign's program, so that local times mean the same.</summary>
 internal sealed class LocalZone
 {
+    /// <summary>The name of the zone's rules among the assemblies.</summary>
+    internal const string RulesFile = "localtime";
+
     private const string Variable = "TZ";
-    private const string Rules = $"{ValueFiles.Code}/localtime";
+    private const string Rules = $"{ValueFiles.Code}/{RulesFile}";
 
     private static bool s_isAdopted;
 

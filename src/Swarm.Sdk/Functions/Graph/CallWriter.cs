@@ -81,7 +81,13 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
         string key = string.Join('\n', roots.Select(assembly => assembly.ManifestModule.ModuleVersionId));
         try
         {
-            return _bundles.GetValueOrDefault(key) ?? (_bundles[key] = new CodeBundle(roots));
+            if (!_bundles.TryGetValue(key, out CodeBundle? bundle))
+            {
+                bundle = _bundles[key] = new CodeBundle(roots);
+                warnings.AddRange(bundle.Warning is { } warning && !warnings.Contains(warning) ? [warning] : []);
+            }
+
+            return bundle;
         }
         catch (UnsendableException bad)
         {

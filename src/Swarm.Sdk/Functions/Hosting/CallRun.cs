@@ -26,7 +26,7 @@ internal sealed partial class CallRun
 
     private CallRun(CodeContext code)
     {
-        (_code, code.Folder) = (code, Environment.CurrentDirectory);
+        _code = code;
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
         (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
     }
@@ -37,6 +37,7 @@ internal sealed partial class CallRun
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
     internal static int Run(CodeContext code)
     {
+        code.Enter(Environment.CurrentDirectory);
         (CallRun run, TextWriter error) = (new(code), Console.Error);
         AppDomain.CurrentDomain.ProcessExit += RefuseExit;
         try

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Loader;
 using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Hosting;
@@ -58,6 +59,6 @@ internal static class ExceptionReport
     // The innermost line of the campaign, even if a library has thrown.
     private static string PlaceOf(Exception failure) => new StackTrace(failure, fNeedFileInfo: true).GetFrames()
         .Where(frame => frame.GetFileName() is not null && frame.GetMethod()?.Module.Assembly is { } assembly
-            && CodeBundle.IsOwn(assembly) && assembly != System.Reflection.Assembly.GetEntryAssembly())
+            && CodeBundle.IsOwn(assembly) && AssemblyLoadContext.GetLoadContext(assembly) is CodeContext)
         .Select(frame => $" in {Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()}").FirstOrDefault("");
 }
