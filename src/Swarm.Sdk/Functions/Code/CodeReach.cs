@@ -33,12 +33,13 @@ internal sealed class CodeReach
 
         Follow(from);
 
-        // A package may call any method of an object that it is given.
+        // A package may call any method of a type that it is given.
         for (int next = UsesPackage ? 0 : _reached.Count; next < _reached.Count; next++)
         {
             from = _reached.Count;
-            foreach (MethodInfo method in ((_reached[next].Node.Member as Type)?.GetMethods(Closures.OwnMembers) ?? [])
-                .Where(one => one is { IsStatic: false, Name: not ['<', ..] }).OrderBy(one => one.MetadataToken))
+            foreach (MethodInfo method in TypesGivenBy(_reached[next].Node)
+                .SelectMany(type => type.GetMethods(Closures.OwnMembers).OrderBy(one => one.MetadataToken))
+                .Where(one => one.Name is not ['<', ..]))
             {
                 Add(method, _reached[next].Label);
             }
@@ -137,6 +138,14 @@ internal sealed class CodeReach
             _reached.Add((node, LabelOf(member, referrer)));
         }
     }
+
+    // Only typeof can give a static class. The class of Main has no objects either.
+    private IEnumerable<Type> TypesGivenBy(CodeNode node) =>
+        node.Member is Type { IsAbstract: false } or Type { IsSealed: false }
+            && node.Member != node.Member.Module.Assembly.EntryPoint?.DeclaringType
+            ? [(Type)node.Member]
+            : node.Instructions.Where(one => one.Code == OpCodes.Ldtoken).Select(one => one.Operand).OfType<Type>()
+                .Where(type => !type.IsGenericParameter && !type.HasElementType && _graph.Own.Contains(type.Assembly));
 
     private void Follow(int from)
     {

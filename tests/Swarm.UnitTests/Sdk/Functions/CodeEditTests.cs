@@ -33,7 +33,7 @@ public sealed partial class CodeEditTests : IDisposable
         Add("generic", n => Sum<Unit>() + Create<Made>().Value, 0);
         Add("catch", Guarded, 0);
         Add("initializer", n => Seeded.Get(), 0);
-        Add("package", n => Package.Tool.Describe(new Plain()), 0);
+        Add("package", n => Package.Tool.Describe(new Plain(), typeof(Named)), 0);
         Add("reflect", n => $"{Type.GetType("Hidden")!.GetMethod("Get")!.Invoke(null, null)}", 0);
         Func<int, int> first = n => n + 1, second = n => n * 5;
         Add("order", all => all.Aggregate(1, (n, next) => next(n)), new[] { first, second, «order¦first¦second» });
@@ -102,6 +102,7 @@ public sealed partial class CodeEditTests : IDisposable
             «+make future¦¦public override int Area => base.Area + 100;»
         }
         class Plain { public int ByName() => «package¦10¦20»; }
+        static class Named { public static int ByName() => «package¦100¦200»; }
         static class Hidden { public static int Get() => «reflect¦1¦2»; }
         """;
 
@@ -109,7 +110,8 @@ public sealed partial class CodeEditTests : IDisposable
         namespace Package;
         public static class Tool
         {
-            public static int Describe(object one) =>
+            public static int Describe(object one, System.Type type) =>
+                (int)type.GetMethod("ByName")!.Invoke(null, null)! +
                 (int)one.GetType().GetMethod("ByName")!.Invoke(one, null)! + «package¦1¦2»;
         }
         """;
