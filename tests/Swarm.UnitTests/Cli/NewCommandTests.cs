@@ -122,6 +122,19 @@ public sealed class NewCommandTests : IDisposable
         Assert.False(Directory.Exists(In(".swarm")));
     }
 
+    [Fact]
+    public async Task A_build_gets_each_assembly_that_the_sdk_needs()
+    {
+        await _swarm.RunAsync("campaign", "new", In("study"));
+
+        IEnumerable<string> listed = System.Xml.Linq.XDocument.Load(In("study/.swarm/sdk/campaign.targets"))
+            .Descendants("_SwarmAssembly").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
+
+        Assert.Equal(
+            Directory.GetFiles(In("study/.swarm/sdk"), "*.dll").Select(Path.GetFileNameWithoutExtension).Order(),
+            listed.Order());
+    }
+
     private IEnumerable<string> EntriesOf(string folder) =>
         new DirectoryInfo(In(folder)).GetFileSystemInfos().Select(one => one.Name).Order(StringComparer.Ordinal);
 
