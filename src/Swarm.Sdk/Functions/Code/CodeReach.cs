@@ -65,12 +65,19 @@ internal sealed class CodeReach
     [
         .. _reached.Where(one => one.Node.Member is not ConstructorInfo { IsStatic: true })
             .SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<FieldInfo>()
-            .Concat(IsOpaque ? _graph.Types.SelectMany(AssignableFieldsOf) : [])
-            .Where(one => one is { IsStatic: true, IsLiteral: false, DeclaringType: { } type }
-                && _graph.Own.Contains(type.Assembly) && GeneratedNames.IsWritten(type)
-                && !one.IsDefined(typeof(ThreadStaticAttribute)))
-            .Distinct(),
+            .Where(IsStaticData).Distinct(),
     ];
+
+    /// <summary>The assignable static fields that it may use without naming them.</summary>
+    internal IEnumerable<FieldInfo> HiddenStatics => !IsOpaque ? [] : _graph.Types
+        .Where(type => !type.ContainsGenericParameters).SelectMany(type => type.GetFields(Closures.OwnMembers))
+        .Where(one => !one.IsInitOnly && IsStaticData(one)).Except(Statics);
+
+    /// <summary>Whether it assigns a static field, other than by its initializer.</summary>
+    internal bool Assigns(FieldInfo field) => _reached
+        .Where(one => one.Node.Member is not ConstructorInfo { IsStatic: true })
+        .SelectMany(one => one.Node.Instructions)
+        .Any(one => one.Code == OpCodes.Stsfld && field.Equals(one.Operand));
 
     /// <summary>The instructions with a static field in the code that it cannot reach.</summary>
     internal IEnumerable<OpCode> UsesElsewhere(FieldInfo field) =>
@@ -109,9 +116,6 @@ internal sealed class CodeReach
         .. function.IsStatic ? function.DeclaringType!.GenericTypeArguments : [function.DeclaringType!],
     ];
 
-    private static IEnumerable<FieldInfo> AssignableFieldsOf(Type type) =>
-        type.GetFields(Closures.OwnMembers).Where(one => !one.IsInitOnly).OrderBy(one => one.MetadataToken);
-
     private static bool IsWithin(Type? type, Type outer) =>
         type is not null && (type == outer || IsWithin(type.DeclaringType, outer));
 
@@ -129,6 +133,10 @@ internal sealed class CodeReach
         MethodInfo { Name: ['<', ..] } or { DeclaringType: null } => referrer,
         _ => LabelOf(member.DeclaringType, referrer),
     };
+
+    private bool IsStaticData(FieldInfo field) => field is { IsStatic: true, IsLiteral: false, DeclaringType: { } type }
+        && _graph.Own.Contains(type.Assembly) && GeneratedNames.IsWritten(type)
+        && !field.IsDefined(typeof(ThreadStaticAttribute));
 
     private void Add(MemberInfo member, string referrer)
     {

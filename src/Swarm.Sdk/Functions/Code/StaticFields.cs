@@ -19,7 +19,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
     internal const string OnlyForCaches = "That is right for a cache, but not for a counter, a sum or a Random";
 
     private readonly Dictionary<(Assembly, int), Module> _copies = [];
-    private readonly Dictionary<(CodeReach, FieldInfo), string?> _digests = [];
+    private readonly Dictionary<CodeReach, (FieldInfo Field, string? Digest)[]> _checked = [];
     private readonly Dictionary<FieldInfo, (string Here, string Fresh)?> _states = [];
     private readonly HashSet<FieldInfo> _reported = [];
 
@@ -27,53 +27,64 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
         $"the static field '{field.DeclaringType!.Name}.{ValueContracts.SourceNameOf(field)}'";
 
     /// <summary>The type, name and digest of each field that a call uses.</summary>
-    internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf) =>
-    [
-        .. from field in reach.Statics
-           let digest = _digests.TryGetValue((reach, field), out string? known)
-               ? known : _digests[(reach, field)] = Check(field, reach)
-           where digest is not null
-           select new JsonArray(nameOf(field.DeclaringType!), field.Name, digest),
-    ];
+    internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf)
+    {
+        if (!_checked.TryGetValue(reach, out (FieldInfo Field, string? Digest)[]? all))
+        {
+            _checked[reach] = all = Array.ConvertAll(reach.Statics, field => (field, Check(field, reach)));
+            Array.ForEach([.. reach.HiddenStatics.Where(one => StateOf(one)?.Here != StateOf(one)?.Fresh)], Warn);
+        }
+
+        return
+        [
+            .. all.Where(one => one.Digest is not null)
+                .Select(one => new JsonArray(nameOf(one.Field.DeclaringType!), one.Field.Name, one.Digest)),
+        ];
+    }
 
     // The digest that the field has where the call starts; null if that is not known.
     private string? Check(FieldInfo field, CodeReach reach)
     {
-        bool isOpen = field.DeclaringType!.ContainsGenericParameters;
-        if (!field.IsInitOnly && (isOpen || reach.UsesElsewhere(field).Contains(OpCodes.Stsfld)))
+        if (field.DeclaringType!.ContainsGenericParameters)
         {
-            Refuse(field, "can be assigned outside the function, which sees only its initial value");
-            return null;
+            return field.IsInitOnly ? null : Refuse(field, "can be assigned, and its generic class cannot be checked");
         }
 
-        (string Here, string Fresh)? state = isOpen ? null
-            : _states.TryGetValue(field, out (string, string)? known) ? known : _states[field] = StateOf(field);
-        if (state is not var (here, fresh) || here == fresh)
+        // The digest does not tell two objects of a library apart.
+        if (!field.IsInitOnly && !reach.Assigns(field) && reach.UsesElsewhere(field).Contains(OpCodes.Stsfld))
         {
-            return state?.Here;
+            return Refuse(field, "can be assigned outside the function, which sees only its initial value");
         }
 
-        // The program can have changed such a field only by running the function's own code. A property shows it.
+        if (StateOf(field) is not var (here, fresh) || here == fresh)
+        {
+            return StateOf(field)?.Here;
+        }
+
+        // The program can have changed any other field only by running the function's own code. A property shows it.
         if (field.Name is ['<', ..] || reach.UsesElsewhere(field).Any() || DigestInCopy(field, 2, here) != fresh)
         {
-            Refuse(field, "has changed, or starts differently each time");
-        }
-        else if (_reported.Add(field))
-        {
-            warnings.Add($"your program has changed {NameOf(field)}, but functions start with its initial value. "
-                + OnlyForCaches);
+            return Refuse(field, "has changed, or starts differently each time");
         }
 
+        Warn(field);
         return fresh;
     }
 
-    private void Refuse(FieldInfo field, string cause)
+    private void Warn(FieldInfo field) => warnings.AddRange(!_reported.Add(field) ? []
+        : [$"your program has changed {NameOf(field)}, but functions start with its initial value. {OnlyForCaches}"]);
+
+    private string? Refuse(FieldInfo field, string cause)
     {
         CampaignProblem problem = new(null, $"{NameOf(field)} {cause}", Remedy);
         problems.AddRange(problems.Contains(problem) ? [] : [problem]);
+        return null;
     }
 
-    private (string, string)? StateOf(FieldInfo field)
+    private (string Here, string Fresh)? StateOf(FieldInfo field) =>
+        _states.TryGetValue(field, out (string, string)? known) ? known : _states[field] = ReadState(field);
+
+    private (string, string)? ReadState(FieldInfo field)
     {
         try
         {

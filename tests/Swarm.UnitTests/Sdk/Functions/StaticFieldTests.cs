@@ -18,7 +18,7 @@ public sealed class StaticFieldTests : IDisposable
         static class S
         {
             static Dictionary<int, long> s_known = [];
-            static Version? s_model;
+            static Version? s_model, s_shared;
             static readonly List<int> s_settings = [];
             static readonly long s_seed = Random.Shared.NextInt64();
             public static Uri Address = new("urn:b");
@@ -26,6 +26,8 @@ public sealed class StaticFieldTests : IDisposable
             public static int Unused { get; set; }
             public static long Of(int n) => s_known.TryGetValue(n, out long v) ? v : s_known[n] = n;
             public static int Predict(int n) => (s_model ??= new(1, 2)).Major;
+            public static int Explain(int n) => (s_shared ??= new(1, 2)).Minor;
+            public static int Score(int n) => (s_shared ??= new(1, 2)).Major;
             public static void Configure() => s_settings.Add(1);
             public static int Configured(int n) => s_settings.Count;
             public static long Seeded(int n) => s_seed;
@@ -42,6 +44,9 @@ public sealed class StaticFieldTests : IDisposable
     [Theory]
     [InlineData("S.Unused = 1;", "S.Of", "")]
     [InlineData("", "S.Predict", "")]
+    [InlineData("", "S.Explain", "")]
+    [InlineData("", "n => typeof(S).GetMethods().Length", "")]
+    [InlineData("S.Of(1);", "n => typeof(S).IsClass", "your program has changed the static field 'S.s_known'")]
     [InlineData("S.Of(1);", "S.Of", "your program has changed the static field 'S.s_known'")]
     [InlineData("S.Predict(1);", "S.Predict", "your program has changed the static field 'S.s_model'")]
     public async Task A_cache_is_dispatched_also_if_the_program_has_used_it(string use, string function, string warning)
