@@ -56,7 +56,10 @@ internal sealed class AuctionScheduler(
         if (state.Views.RotatesProposers && applied.Decided is { Slot: var slot })
         {
             _isDirty |= _sent.GetValueOrDefault(slot.Bucket)?.HasReached(RecipientsOf(slot.Bucket)) == false;
-            if (slot.EndsTerm && state.CommitteeOf(slot).Proposer(0) == self)
+
+            // Bidders do not send their bids again to a proposer that has the next term too.
+            if (slot.EndsTerm && state.CommitteeOf(slot).Proposer(0) == self
+                && state.CommitteeOf(slot.Next).Proposer(0) != self)
             {
                 _collectors.GetValueOrDefault(slot.Bucket)?.DropOlderBids();
             }
