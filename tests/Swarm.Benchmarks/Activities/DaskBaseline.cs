@@ -33,6 +33,12 @@ internal sealed class DaskBaseline : IAsyncDisposable
                 made = client.submit(numpy.random.random, int(count), pure=False, workers=[first])
                 client.submit(numpy.sum, made, workers=[second]).result()
                 print(time.perf_counter() - start, flush=True)
+            elif what == "chain":
+                last = 0
+                for i in range(int(count)):
+                    last = client.submit(nothing, last, pure=False)
+                last.result()
+                print(time.perf_counter() - start, flush=True)
             else:
                 times = []
                 for i in range(int(count)):
@@ -92,6 +98,10 @@ internal sealed class DaskBaseline : IAsyncDisposable
     /// <summary>The seconds to make random numbers on one worker and sum them on the other.</summary>
     internal async Task<double> PassAsync(int numbers, CancellationToken ct) =>
         (await AskAsync($"pass {numbers}", ct))[0];
+
+    /// <summary>The seconds for a chain of no-ops, each of which takes the result of the one before.</summary>
+    internal async Task<double> ChainAsync(int count, CancellationToken ct) =>
+        (await AskAsync($"chain {count}", ct))[0];
 
     public async ValueTask DisposeAsync()
     {

@@ -8,6 +8,7 @@ internal static class FunctionBenchmark
     private const int Rounds = 3;
     private const int Mapped = 20_000;
     private const int Separate = 2_000;
+    private const int Links = 200;
     private const int Numbers = 12_500_000;
 
     // It times each campaign from its first step until the program has all values.
@@ -28,6 +29,13 @@ internal static class FunctionBenchmark
             var all = items.Select(i => c.Step("a", i).Call(x => x, i)).ToList();
             await c.DispatchAsync();
             await Parallel.ForEachAsync(all, async (one, _) => await one);
+        }
+        else if (args[0] == "chain")
+        {
+            var last = c.Step("a", 0).Call(x => x, 0);
+            for (int i = 1; i < count; i++) last = c.Step("a", i).Call(x => x, last);
+            await c.DispatchAsync();
+            await last;
         }
         else
         {
@@ -61,7 +69,7 @@ internal static class FunctionBenchmark
             figures.Add(
                 $"functions.{name}",
                 BenchmarkReport.Median([.. rounds.Select(round => round[name])]),
-                name.StartsWith("pass", StringComparison.Ordinal) ? "s for 100 MB" : "calls a second");
+                name.Split('.')[0] switch { "pass" => "s for 100 MB", "chain" => "ms a link", _ => "calls a second" });
         }
     }
 
@@ -80,16 +88,19 @@ internal static class FunctionBenchmark
 
             round["map.swarm"] = Mapped / await TimeAsync("map", Mapped);
             round["calls.swarm"] = Separate / await TimeAsync("calls", Separate);
+            round["chain.swarm"] = 1000 * await TimeAsync("chain", Links) / Links;
             round["pass.swarm"] = await TimeAsync("pass", Numbers);
         }
 
         await using (PythonPeer ray = await PythonPeer.StartAsync("ray", ct))
         {
             round["map.ray"] = Mapped / await ray.RunAsync(Workload.Noop, Mapped, ct);
+            round["calls.ray"] = Separate / await ray.RunAsync(Workload.Noop, Separate, ct);
         }
 
         await using DaskBaseline dask = await DaskBaseline.StartAsync(ct);
         round["pass.dask"] = await dask.PassAsync(Numbers, ct);
+        round["chain.dask"] = 1000 * await dask.ChainAsync(Links, ct) / Links;
         round["map.dask"] = (await dask.MapAsync(Mapped, ct)).Rate;
         return round;
     }
