@@ -24,6 +24,12 @@ internal static class FunctionCalls
     /// <summary>The variable with a digest of the assemblies.</summary>
     internal const string CodeVariable = "SWARM_CODE";
 
+    /// <summary>The variable with the logged values that a call reads: lines of <c>BASE64 PATH</c>.</summary>
+    internal const string ValuesVariable = "SWARM_VALUES";
+
+    /// <summary>If it is set, a warm host sends a small value with its answer, and writes no file.</summary>
+    internal const string AnswerVariable = "SWARM_ANSWER";
+
     /// <summary>Beyond this, a warm host frees its garbage after a call, and gives way to other programs.</summary>
     internal const long SmallHostBytes = 128L << 20;
 

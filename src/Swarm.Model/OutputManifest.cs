@@ -24,6 +24,9 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
     /// <summary>The manifest with no files.</summary>
     public static OutputManifest Empty { get; } = Of([]);
 
+    /// <summary>The content of its only file if that is one of the <see cref="LoggedValues"/>, or null.</summary>
+    internal byte[]? Content { get; init; }
+
     /// <summary>Creates the manifest of some files.</summary>
     public static OutputManifest Of(IEnumerable<OutputFile> files)
     {
@@ -108,6 +111,8 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
 
         return files;
     }
+
+    internal OutputManifest WithoutContent() => Content is null ? this : this with { Content = null };
 
     /// <summary>
     /// An estimate of the size of the files at a path, which may leave out the name of the declared output.

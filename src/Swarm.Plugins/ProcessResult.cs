@@ -29,4 +29,7 @@ public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTa
 
     /// <summary>How long the result has waited for an agent.</summary>
     internal TimeSpan Age { get; init; }
+
+    /// <summary>The value that a function host has sent in place of a file; empty if the call has none.</summary>
+    internal byte[]? Answer { get; init; }
 }

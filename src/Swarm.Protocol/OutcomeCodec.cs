@@ -20,6 +20,7 @@ public static class OutcomeCodec
                 Outputs = Encode(succeeded.Outputs),
                 Figures = ModelCodec.Encode(succeeded.Figures),
                 Warning = succeeded.Warning,
+                Value = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(succeeded.Outputs.Content),
             },
             Facts = FactsCodec.EncodeStored(outcome.Facts, succeeded.Warning),
         },
@@ -59,7 +60,8 @@ public static class OutcomeCodec
     private static ActivityOutcome DecodeKind(V1.ActivityOutcome? wire) => wire?.KindCase switch
     {
         Kind.Succeeded => new ActivityOutcome.Succeeded(
-            Decode(wire.Succeeded.Outputs), ModelCodec.Decode(wire.Succeeded.Figures))
+            LoggedValues.AddTo(Decode(wire.Succeeded.Outputs), wire.Succeeded.Value.Span),
+            ModelCodec.Decode(wire.Succeeded.Figures))
             .WithWarning(wire.Succeeded.Warning),
         Kind.Failed => new ActivityOutcome.Failed(
             DecodeCode(wire.Failed.Code), wire.Failed.Message, ModelCodec.Decode(wire.Failed.Figures))

@@ -76,12 +76,16 @@ public sealed class CampaignRun : IDisposable
     /// <param name="after">Only events with a higher number are returned; 0 for all.</param>
     /// <param name="cancellationToken">Stops watching.</param>
     /// <exception cref="SwarmException">No agent has responded in time, or the campaign is unknown.</exception>
-    public async IAsyncEnumerable<CampaignEvent> Events(
-        long after = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<CampaignEvent> Events(long after = 0, CancellationToken cancellationToken = default) =>
+        ReadEventsAsync(after, withValues: false, cancellationToken);
+
+    /// <summary>The same, optionally with <see cref="CampaignEvent.Value"/>.</summary>
+    internal async IAsyncEnumerable<CampaignEvent> ReadEventsAsync(
+        long after, bool withValues, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         Authoring.CampaignNotice.ExitIfDetached();
         long highestSeen = Volatile.Read(ref _lastSeen);
-        await foreach (CampaignEvent change in _client.WatchAsync(Id, after, highestSeen, cancellationToken)
+        await foreach (CampaignEvent change in _client.WatchAsync(Id, after, highestSeen, cancellationToken, withValues)
             .ConfigureAwait(false))
         {
             Volatile.Write(ref _lastSeen, Math.Max(_lastSeen, change.Number));

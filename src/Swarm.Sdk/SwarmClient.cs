@@ -226,8 +226,8 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>Also takes the highest event number seen before, to detect an agent that lags behind.</summary>
     internal IAsyncEnumerable<CampaignEvent> WatchAsync(
-        string campaign, long after, long highestSeen, CancellationToken cancellationToken) =>
-        new ResumingWatch(_link, campaign, after, highestSeen).ReadAsync(cancellationToken);
+        string campaign, long after, long highestSeen, CancellationToken cancellationToken, bool withValues = false) =>
+        new ResumingWatch(_link, campaign, after, highestSeen) { WithValues = withValues }.ReadAsync(cancellationToken);
 
     /// <summary>Cancels all unfinished activities of a campaign. Returns false if it had already ended.</summary>
     public async Task<bool> CancelCampaignAsync(

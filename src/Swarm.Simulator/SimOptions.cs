@@ -114,6 +114,9 @@ public sealed record SimOptions
     /// <summary>Whether activities can run without inputs, and others fail, are canceled and are retried.</summary>
     public bool HasSurvivors { get; init; }
 
+    /// <summary>Whether a third of the activities offer their result to the log, in any protocol.</summary>
+    public bool HasValues { get; init; }
+
     /// <summary>Whether triggers start further campaigns.</summary>
     public bool IsTriggering { get; init; }
 

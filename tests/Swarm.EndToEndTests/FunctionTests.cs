@@ -424,7 +424,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         swarm.Home.File("c.cs", $$"""
             using System.Runtime.InteropServices;
             var c = new Swarm.Sdk.Campaign("away");
-            var fit = c.Step("fit").Call(Fit).On("b").Configure(a => a.Checkpoint("state"));
+            var fit = c.Step("fit").Call(Fit).On("b").Configure(a => a.Checkpoint("state").Copies(1));
             await (await c.DispatchAsync()).Completion;
             Console.WriteLine("= ended");
             while (!File.Exists("gate")) await Task.Delay(100);

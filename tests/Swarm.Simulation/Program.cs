@@ -25,6 +25,7 @@ using Swarm.Simulation.Sites;
 //   --leases                                                                   leases, and programs that survive
 //   --links                                                                    broken links and firewalls
 //   --survivors                                                                optional inputs, failures and retries
+//   --values                                                                   results that the log keeps
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules

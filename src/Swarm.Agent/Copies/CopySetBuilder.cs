@@ -14,10 +14,10 @@ internal sealed class CopySetBuilder(LocalAgentInfo self, ICoreReader reader, Da
     // One agent must have room for a whole set, and fetch it within one call.
     private const int MaxFiles = 1024;
 
-    /// <summary>The blobs of some outputs that this agent holds, with their manifest unless the log has it.</summary>
+    /// <summary>The blobs of some outputs that this agent holds, with their manifest, unless the log has them.</summary>
     internal IEnumerable<OutputFile> FilesOf(OutputManifest outputs)
     {
-        foreach (Digest digest in ContentProtection.DigestsOf(outputs, store.TryOpen))
+        foreach (Digest digest in outputs.Content is null ? ContentProtection.DigestsOf(outputs, store.TryOpen) : [])
         {
             using Stream? content = fabric.OpenBlob(digest, 0);
             if (content is not null)

@@ -93,4 +93,17 @@ internal static class BinaryFields
 
     internal static ProgramUsage ReadUsage(this BinaryReader reader) =>
         new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
+
+    /// <summary>Ends a message with bytes that may be absent, as in the messages of older releases.</summary>
+    internal static void WriteLast(this BinaryWriter writer, byte[]? bytes)
+    {
+        if (bytes is not null)
+        {
+            writer.Write(bytes.Length);
+            writer.Write(bytes);
+        }
+    }
+
+    internal static byte[]? ReadLast(this BinaryReader reader) =>
+        reader.BaseStream.Position == reader.BaseStream.Length ? null : reader.ReadBytes(reader.ReadInt32());
 }

@@ -94,6 +94,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
+        Logged = new LoggedFiles(facts.Agent, reader, store);
         _check = new ServedCheck(time, digest =>
         {
             store.Verify(digest);
@@ -141,6 +142,9 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The content that colleagues may name by its digest.</summary>
     internal ContentGrants Grants { get; } = new();
 
+    /// <summary>Makes the files of values that are in the log.</summary>
+    internal LoggedFiles Logged { get; }
+
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
 
@@ -162,7 +166,7 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
     internal InputPlanner PlannerFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
         order, _self, _local, Access, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, _sources,
-        Sites, _mailbox, transfers, pins, _outside, _manifests);
+        Sites, _mailbox, transfers, pins, _outside, _manifests, Logged);
 
     /// <summary>Checks before a program runs that its external outputs can be sent from here.</summary>
     /// <exception cref="StagingEndedException">One has no mover.</exception>
@@ -495,8 +499,13 @@ internal sealed class DataFabric : IAsyncDisposable
             Stream? Open() => _store.TryOpen(digest) ?? _outside.TryOpen(digest);
         }
 
-        if (need.At is not { } at || !_self.Matches(at.Place)
-            || (need.IsSizeOnly ? _local.Resolve(at) : _local.Find(at, need.Reader)) is not { } path)
+        if (need.At is not { } at || !_self.Matches(at.Place))
+        {
+            return null;
+        }
+
+        await (need.IsSizeOnly ? default : Logged.ProvideAsync(at.Path, _stopping.Token));
+        if ((need.IsSizeOnly ? _local.Resolve(at) : _local.Find(at, need.Reader)) is not { } path)
         {
             return null;
         }

@@ -37,6 +37,8 @@ internal sealed class StagingServices(
     internal EarlierModes EarlierModes =>
         field ??= new(fabric.Store, fabric.Owners, fabric.EarlierOwners, fabric.Colleagues, Publisher.Gate, time);
 
+    internal SpareWorkspaces Spares { get; } = new(time);
+
     internal LeftoverStore Leftovers { get; } = new(fabric.Folders, time);
 
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>

@@ -69,7 +69,7 @@ public sealed class RunBatcher
         facts.Covered?.Text, facts.Covered?.Wait?.Subject));
 
     private static long SizeOf(OutputManifest? manifest) =>
-        manifest?.Files?.Sum(file => FileBytes + SizeOf(file.Path)) ?? 0;
+        (manifest?.Files?.Sum(file => FileBytes + SizeOf(file.Path)) ?? 0) + (manifest?.Content?.Length ?? 0);
 
     private List<T> Take<T>(IEnumerable<T> items, Func<T, long> sizeOf, long usedBytes)
     {

@@ -38,6 +38,9 @@ public sealed record RunOrder(
     /// <summary>Whether to check that the inputs exist first, because fetching a lost one has to time out.</summary>
     public bool HasInputAtRisk() => Reuse is null && Inputs.Values.Any(input => input.IsAtRisk);
 
+    /// <summary>Whether the swarm and the campaign's budget allow for one of the <see cref="LoggedValues"/>.</summary>
+    public bool MayLogValue { get; init; }
+
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
 

@@ -7,6 +7,11 @@ namespace Swarm.Core.Messages;
 /// <summary>The snapshot form of the values that several parts of the replicated state hold.</summary>
 internal static class SnapshotValues
 {
+    // The forms of a manifest.
+    private const int Listed = 0;
+    private const int Empty = 1;
+    private const int WithContent = 2;
+
     // The flags of a provenance.
     private const int HasHost = 1;
     private const int IsAtHome = 2;
@@ -16,12 +21,22 @@ internal static class SnapshotValues
         // Most activities of a large campaign have no outputs.
         bool isEmpty = manifest is { Count: 0, TotalBytes: 0, Files.Count: 0 }
             && manifest.Digest == OutputManifest.Empty.Digest;
-        return isEmpty ? to.Add(true) : to.Add(false).Add(manifest.Digest).Add(manifest.Count).Add(manifest.TotalBytes)
-            .AddOptional(manifest.Files, files => to.AddEach(files, file => to.AddFile(file)));
+        if (isEmpty)
+        {
+            return to.Add(Empty);
+        }
+
+        to.Add(manifest.Content is null ? Listed : WithContent).Add(manifest.Digest).Add(manifest.Count)
+            .Add(manifest.TotalBytes).AddOptional(manifest.Files, files => to.AddEach(files, file => to.AddFile(file)));
+        return manifest.Content is { } content ? to.Add(content) : to;
     }
 
-    internal static OutputManifest Manifest(this SnapshotReader from) => from.Flag() ? OutputManifest.Empty
-        : new(from.Digest(), from.Int32(), from.Int64(), from.Optional(() => from.List(from.File)));
+    internal static OutputManifest Manifest(this SnapshotReader from) => from.Int32() is not Empty and int form
+        ? new(from.Digest(), from.Int32(), from.Int64(), from.Optional(() => from.List(from.File)))
+        {
+            Content = form == WithContent ? from.Bytes().ToArray() : null,
+        }
+        : OutputManifest.Empty;
 
     internal static SnapshotWriter AddProvenance(this SnapshotWriter to, Provenance provenance)
     {

@@ -146,6 +146,9 @@ public static class ProtocolVersion
     /// <summary>The ledger decides by the facts of an outcome or a note, and no longer reads its text.</summary>
     public const int TypedStatus = 24;
 
+    /// <summary>A result can carry the small value of a function, which is then never lost.</summary>
+    public const int LoggedValues = 24;
+
     /// <summary>The holder of a canceled attempt reports what it used.</summary>
     public const int CanceledUsage = 24;
 

@@ -77,6 +77,7 @@ internal static class CampaignMapper
         })
     {
         Facts = FactsCodec.OfMessage(wire.Facts, Of(wire.Code), wire.Message),
+        Value = wire.Value.Memory,
     };
 
     internal static CampaignPlan Of(PlanReply wire) =>

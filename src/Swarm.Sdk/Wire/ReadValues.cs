@@ -3,13 +3,17 @@ using ActivityState = Swarm.Model.ActivityState;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Notices when the values that a program has read no longer belong to one run. Thread-safe.</summary>
+/// <summary>
+/// Keeps the values that come with a campaign's events, and notices when those that a program has read no longer belong
+/// to one run. Thread-safe.
+/// </summary>
 internal sealed class ReadValues(SwarmClient client, string campaign)
 {
     // A restore ends every agent and so takes longer. Thousands of awaits therefore share a few requests.
     private static readonly TimeSpan s_validity = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ReadOnlyMemory<byte>> _sent = new(StringComparer.Ordinal);
     private volatile CampaignEvent? _last;
     private long _confirmedAt = client.Connection.Time.GetTimestamp();
 
@@ -19,12 +23,33 @@ internal sealed class ReadValues(SwarmClient client, string campaign)
         _last = change;
         lock (_read)
         {
-            if (change is { State: ActivityState.Completed, Activity: { } name } && _read.Remove(name))
+            if (change.Activity is not { } name)
+            {
+                return;
+            }
+
+            _sent[name] = change.Value;
+            if (change.State == ActivityState.Completed && _read.Remove(name))
             {
                 client.Connection.OnNote?.Invoke(
                     $"Warning: '{Printable.Of(name, 60)}' ran again after this program read its value, and later "
                     + $"steps use the new one. If the two can differ, run the file again with --id {campaign}.");
             }
+        }
+    }
+
+    /// <summary>Reads the value of an activity's latest event; empty if that has none.</summary>
+    internal ReadOnlyMemory<byte> Take(string activity)
+    {
+        lock (_read)
+        {
+            ReadOnlyMemory<byte> value = _sent.GetValueOrDefault(activity);
+            if (!value.IsEmpty)
+            {
+                _read.Add(activity);
+            }
+
+            return value;
         }
     }
 

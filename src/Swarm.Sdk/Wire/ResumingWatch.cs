@@ -38,6 +38,9 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     private SeenChange? Seen => _lastChange is not { } last ? null
         : new SeenChange { CampaignId = last.CampaignId, Number = last.Number, BrokerMicros = last.BrokerMicros };
 
+    /// <summary>Whether to ask for <see cref="CampaignEvent.Value"/>.</summary>
+    internal bool WithValues { get; init; }
+
     /// <summary>The events, each once, in order.</summary>
     /// <exception cref="SwarmException">
     /// No agent has responded in time, the campaign is unknown, or the log has lost events that were returned.
@@ -127,7 +130,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                     return null;
                 }
 
-                WatchCampaignRequest request = new() { Campaign = campaign, After = _last, Seen = Seen };
+                WatchCampaignRequest request =
+                    new() { Campaign = campaign, After = _last, Seen = Seen, WithValues = WithValues };
                 _changes = link.ReadAsync((c, r, o) => c.WatchCampaign(r, o), request, cancellationToken)
                     .GetAsyncEnumerator(cancellationToken);
             }

@@ -68,6 +68,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks the activities that run without some inputs; null if the campaigns have none.</summary>
     internal SurvivorChecker? Survivors { get; private set; }
 
+    internal ValueChecker Values { get; } = new();
+
     /// <summary>Checks and counts the firings of triggers.</summary>
     internal TriggerChecker Triggers { get; } = new();
 
@@ -125,6 +127,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(CampaignEndChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(WarningChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(FactsChecker.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Values.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(_usage.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(EnvironmentChecker.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));

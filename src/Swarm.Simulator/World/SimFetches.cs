@@ -31,7 +31,8 @@ internal sealed class SimFetches(SimRuns runs, SimClock clock, SimNetwork networ
         }
 
         SimStaging staging = new(order, Needs(order).Where(producer =>
-            !process.Agent.Holds.Contains(order.Activity with { Index = producer })
+            order.Inputs.GetValueOrDefault(producer)?.Manifest.Content is null
+            && !process.Agent.Holds.Contains(order.Activity with { Index = producer })
             && Outputs?.Missing(process.Agent, order, producer) is not []));
         foreach (int producer in staging.Missing)
         {

@@ -30,6 +30,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Whether each attempt of an activity gives other outputs.</summary>
     internal bool VariesOutputs { get; set; }
 
+    /// <inheritdoc cref="SimOptions.HasValues"/>
+    internal bool LogsValues { get; init; }
+
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
 
@@ -192,9 +195,13 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             Environment = order.Activity.Index % 7 == 5 ? "modules: tool/1" : "",
         };
         Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Fetches.Name(order.Activity);
+        OutputManifest outputs = new(content, 1, Fetches.BytesOf(order.Spec), null)
+        {
+            Content = LogsValues && order.Activity.Index % 3 == 1 ? content.ToArray() : null,
+        };
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
             : rng.Below(1000) < FailPermille ? ExitWith(1, figures)
-            : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, Fetches.BytesOf(order.Spec), null), figures)
+            : new ActivityOutcome.Succeeded(outputs, figures)
                 .WithWarning(order.Activity.Index % 7 == 3 ? "a process was killed" : "");
         SimPrograms.Program program = process.Agent.Programs.Start(process, order);
         clock.After(

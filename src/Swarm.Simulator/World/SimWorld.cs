@@ -111,7 +111,11 @@ internal sealed class SimWorld
             OnStored = OnStored,
             KeepsOrder = options.AreAppendsOrdered,
         };
-        Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5)) { VariesOutputs = options.IsRemaking };
+        Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5))
+        {
+            VariesOutputs = options.IsRemaking,
+            LogsValues = options.HasValues,
+        };
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;

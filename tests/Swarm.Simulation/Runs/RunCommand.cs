@@ -9,7 +9,7 @@ internal static class RunCommand
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
         "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers", "--leases",
-        "--links",
+        "--links", "--values",
     ];
 
     private static readonly string[] s_options =
@@ -36,6 +36,7 @@ internal static class RunCommand
             Workers = arguments.Has("--workers") ? 3 : 0,
             HasLeases = arguments.Has("--leases"),
             BreaksLinks = arguments.Has("--links"),
+            HasValues = arguments.Has("--values"),
             HasSurvivors = arguments.Has("--survivors"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),

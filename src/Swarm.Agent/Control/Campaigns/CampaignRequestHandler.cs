@@ -84,7 +84,14 @@ internal sealed class CampaignRequestHandler(
         await foreach (IReadOnlyList<CampaignChange> slice in
             watch.ReadAsync(graph.Id, request.After, cancellationToken))
         {
-            yield return [.. slice.Select(Encode)];
+            V1.CampaignChange[] changes = [.. slice.Select(Encode)];
+            if (request.WithValues && isOwn && slice.Any(change => change.State == ActivityState.Completed))
+            {
+                await reader.QueryAsync(
+                    (core, _) => AddValues(changes, core.Queries.Find(graph.Id)), cancellationToken);
+            }
+
+            yield return changes;
         }
 
         V1.CampaignChange Encode(CampaignChange change)
@@ -94,6 +101,21 @@ internal sealed class CampaignRequestHandler(
             (wire.Message, wire.Facts) = isOwn ? (wire.Message, wire.Facts) : ("", null);
             return wire;
         }
+    }
+
+    private static V1.CampaignChange[] AddValues(V1.CampaignChange[] changes, CampaignQueries? campaign)
+    {
+        foreach (V1.CampaignChange change in changes.Where(one => one.Activity >= 0))
+        {
+            if (change.State == V1.ActivityState.Completed
+                && campaign?.Activity(change.Activity) is { Outputs.Content: { } value } now
+                && now.Attempt.Number == change.Attempt)
+            {
+                change.Value = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(value);
+            }
+        }
+
+        return changes;
     }
 
     internal async Task<V1.CancelCampaignReply> CancelAsync(
@@ -235,7 +257,8 @@ internal sealed class CampaignRequestHandler(
         reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
         bool IsListed(int index) => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)
-            : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null);
+            : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null)
+                && !(request.WithoutLoggedValues && campaign.Activity(index).Outputs?.Content is not null);
         return (reply, request.SkipPublished < 0 ? null
             : OutputPageReader.Choose(campaign, IsListed, request.SkipPublished, request.PublishedCursor));
     }

@@ -83,7 +83,8 @@ internal sealed class LostResultFinder(
         int files = 0;
         return wanted.Where(index => campaign.Owner.Site is null && !campaign.Graph.Activities[index].IsIntermediate)
             .Select(campaign.Activity)
-            .Where(one => one.Outputs is { Count: > 0 } && !(onlyOfAbsent && running.Contains(one.Agent)))
+            .Where(one => one.Outputs is { Count: > 0, Content: null })
+            .Where(one => !(onlyOfAbsent && running.Contains(one.Agent)))
             .OrderBy(one => running.Contains(one.Agent)).Take(MaxDescribed)
             .TakeWhile(one => (files += one.Outputs!.Count) - one.Outputs.Count < MaxDescribedFiles)
             .Select(one => one.Id.Index);
@@ -155,7 +156,7 @@ internal sealed class LostResultFinder(
         [
             .. from index in choose(campaign, wanted)
                let activity = campaign.Activity(index)
-               where activity is { State: ActivityState.Completed, Outputs.Count: > 0 }
+               where activity is { State: ActivityState.Completed, Outputs: { Count: > 0, Content: null } }
                let spec = graph.Activities[index]
                select new Result(
                    index,

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Published;
+using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
@@ -98,6 +99,7 @@ internal sealed class OutputPageReader(
                     slice.Activity.Outputs, cancellationToken, slice.Skip, slice.Take);
                 Remember(slice.Activity, files);
                 shown.AddRange(files.Where(file => !file.IsDirectory).Select(file => Show(page.Campaign, slice, file)));
+                await ProvideAsync(page.Campaign, slice, cancellationToken);
             }
             catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
             {
@@ -117,6 +119,7 @@ internal sealed class OutputPageReader(
     {
         if (outputs is null || outputs.Files is not null)
         {
+            await StoreValueAsync(outputs, cancellationToken);
             return [.. (outputs?.Files ?? []).Skip(skip).Take(take)];
         }
 
@@ -173,6 +176,24 @@ internal sealed class OutputPageReader(
             throw new SwarmException(missing.Code, $"the list of its files: {missing.Reason}");
         }
     }
+
+    // The client may go on to ask for its digest. Without room, the value can still be fetched by its name.
+    private async ValueTask StoreValueAsync(OutputManifest? outputs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using ContentPins.Scope pins = store.BeginPinScope();
+            await store.AddValueAsync(outputs ?? OutputManifest.Empty, pins, cancellationToken);
+        }
+        catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)
+        {
+            // See above.
+        }
+    }
+
+    private ValueTask ProvideAsync(CampaignId campaign, OutputSlice slice, CancellationToken cancellationToken) =>
+        slice.Activity is { Outputs: { Content: not null } value } && slice.Activity.Agent == facts.Agent
+            ? fabric.Logged.ProvideAsync(campaign, slice.Spec, value, cancellationToken) : default;
 
     private async Task ImportManifestAsync(ActivitySnapshot activity, CancellationToken cancellationToken)
     {

@@ -93,6 +93,15 @@ internal sealed class DataRequestHandler(
             await LocateAsync(new V1.LocateRequest { Reference = request.ListedBy }, caller, cancellationToken);
         }
 
+        if (!Digest.TryParse(request.Reference, out _) && !request.Reference.Contains("://", StringComparison.Ordinal)
+            && (await FindOutputAsync(request.Reference, caller, cancellationToken)).Activity.Outputs
+                is { Content: { } value, Files: [{ } logged] } && request.Offset <= (ulong)value.Length)
+        {
+            yield return new V1.FetchChunk { File = ModelCodec.Encode(logged) };
+            yield return new V1.FetchChunk { Content = ByteString.CopyFrom(value.AsSpan((int)request.Offset)) };
+            yield break;
+        }
+
         (OutputFile file, _) = await ResolveAsync(request.Reference, caller, cancellationToken);
         await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset, verifies: true)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");

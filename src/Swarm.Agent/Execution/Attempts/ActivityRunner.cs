@@ -168,7 +168,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
-        order = _environment.WithPassedLocale(Paths?.Apply(order) ?? order);
+        order = FilelessCalls.Adjust(_environment.WithPassedLocale(Paths?.Apply(order) ?? order), Services.Options);
         RunState state = new(order, Services, _stopToken)
         {
             Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),
@@ -221,7 +221,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         if (GetRevocationReason(order.Activity.Campaign) is null && !order.HasInputAtRisk())
         {
-            _prefetcher.Start(order);
+            _prefetcher.Start(FilelessCalls.Adjust(order, Services.Options));
         }
     }
 
@@ -278,7 +278,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         _earlier.End(activity, attempt);
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
-        if (isOwn ? state!.Scope.Workspace.IsCreated : PublishItem.IsIn(_staging.Fabric.Folders.Run(activity, attempt)))
+        if (isOwn ? state!.Scope.HoldsAnything : PublishItem.IsIn(_staging.Fabric.Folders.Run(activity, attempt)))
         {
             _tasks.Start(() => PublishAsync(activity, attempt, state));
         }
@@ -299,7 +299,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         string folder = _staging.Fabric.Folders.Run(activity, attempt);
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
-        if (isOwn ? state!.Scope.Workspace.IsCreated : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
+        if (isOwn ? state!.Scope.HoldsAnything : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
         {
             _tasks.Start(() =>
             {
@@ -326,6 +326,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
 
         await StopAsync();
+        _staging.Spares.Dispose();
         _checker.Dispose();
         _software.Dispose();
         _stopping.Dispose();

@@ -57,6 +57,12 @@ internal sealed class AttemptScope
 
     internal RunRecorder Recorder { get; }
 
+    /// <summary>Whether it has a workspace, or a record and pins that have outlasted one.</summary>
+    internal bool HoldsAnything => Workspace.IsCreated || FilelessCalls.MayAnswer(Spec) || Adopted is not null;
+
+    /// <summary>What its workspace held before its call, if another call may use that next; else null.</summary>
+    internal SpareWorkspaces.Content? Reusable { get; private set; }
+
     /// <summary>What its executor needs to find the programs again.</summary>
     internal string Place { get; private set; } = "";
 
@@ -69,6 +75,8 @@ internal sealed class AttemptScope
     internal Checkpointer? Checkpointer { get; private set; }
 
     internal void SetPlace(string place) => Place = place;
+
+    internal void SetReusable(SpareWorkspaces.Content content) => Reusable = content;
 
     /// <summary>Waits until the log confirms that this agent still holds it.</summary>
     internal ValueTask ConfirmHeldAsync(CancellationToken cancellationToken) =>

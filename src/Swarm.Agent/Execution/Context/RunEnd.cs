@@ -12,6 +12,9 @@ internal sealed record RunEnd(
     /// <summary>The facts of a failure.</summary>
     internal StatusFacts Facts { get; init; } = StatusFacts.None;
 
+    /// <inheritdoc cref="Plugins.ProcessResult.Answer"/>
+    internal byte[]? Answer { get; init; }
+
     internal static RunEnd Read(BinaryReader reader)
     {
         RunEnd end = new(
@@ -24,6 +27,7 @@ internal sealed record RunEnd(
             Facts = reader.BaseStream.Position == reader.BaseStream.Length
                 ? OlderTexts.OfMessage(end.Code, end.Message) with { IsRead = false }
                 : FactsSnapshot.Load(reader.ReadBytes(reader.ReadInt32())),
+            Answer = reader.ReadLast(),
         };
     }
 
@@ -37,5 +41,6 @@ internal sealed record RunEnd(
         ReadOnlySpan<byte> facts = FactsSnapshot.Save(Facts).Span;
         writer.Write(facts.Length);
         writer.Write(facts);
+        writer.WriteLast(Answer);
     }
 }

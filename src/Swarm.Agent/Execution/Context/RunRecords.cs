@@ -22,7 +22,8 @@ internal sealed class RunRecords : IDisposable
         {
             using RecordSlot slot = new(path, staysOpen: false);
             if (!(RunRecord.Read(slot) is { } record && folders.Run(record.Activity, record.Attempt) is var workspace
-                && Directory.Exists(workspace) && _found.TryAdd(workspace, record)))
+                && (record.End?.Answer is not null || Directory.Exists(workspace))
+                && _found.TryAdd(workspace, record)))
             {
                 FileCalls.TryDelete(path);
             }

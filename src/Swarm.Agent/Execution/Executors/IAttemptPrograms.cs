@@ -16,6 +16,9 @@ internal interface IAttemptPrograms : IProcessRunner, IAsyncDisposable
     /// <summary>Whether the time limit has elapsed, but they may not have run for all of it.</summary>
     bool IsInOvertime => false;
 
+    /// <inheritdoc cref="ProcessResult.Answer"/>
+    byte[]? Answer => null;
+
     /// <summary>The file for standard input; null for none.</summary>
     string? StandardInputPath { get; }
 

@@ -25,7 +25,8 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
         PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
 
         // On a shared file system, a reader makes the writer flush its cache.
-        bool hashesEarly = staged.Workspace.HasOutputs && !Services.Fabric.Folders.FileSystem.MayBeShared;
+        bool hashesEarly = staged.Workspace.HasOutputs && !Services.Fabric.Folders.FileSystem.MayBeShared
+            && !(attempt.Spec.Outputs.Count == 1 && FilelessCalls.MayAnswer(attempt.Spec));
         PluginOutcome? outcome = await session.CallAsync(request with { HashesEarly = hashesEarly }, cancellationToken);
         return programs.Interruption is { } why
             ? new(staged, new ActivityOutcome.Released(ErrorCode.JobLost, $"agent '{Services.Agent}': {why}"))

@@ -30,6 +30,8 @@ internal sealed class LocalPrograms(
 
     public string? StandardInputPath { get; private set; }
 
+    public byte[]? Answer { get; private set; }
+
     public bool IsSandboxed { get; private set; }
 
     public IEnumerable<KeyValuePair<string, string>> GpuVariables => runner.Gpus.VariablesOf(_gpus);
@@ -114,6 +116,7 @@ internal sealed class LocalPrograms(
             KilledMark.Set(Workspace);
         }
 
+        Answer = result.Answer;
         return result;
     }
 

@@ -117,6 +117,7 @@ internal sealed class PluginSession
                 result.ProcessWarning, result.Staged.Inputs.Warnings)
             {
                 Facts = failed?.Facts ?? StatusFacts.None,
+                Answer = result.Answer,
             });
         }
 
@@ -139,7 +140,12 @@ internal sealed class PluginSession
     {
         (Secrets, HasStarted, _attempt.Handover.IsDone) = (staged.Secrets, true, true);
         return end.Code == ErrorCode.None
-            ? new ProgramResult(staged, null) { PluginWarning = end.Message, ProcessWarning = end.ProcessWarning }
+            ? new ProgramResult(staged, null)
+            {
+                PluginWarning = end.Message,
+                ProcessWarning = end.ProcessWarning,
+                Answer = end.Answer,
+            }
             : new ProgramResult(staged, _attempt.Failed(end.Code, end.Message, end.Facts));
     }
 

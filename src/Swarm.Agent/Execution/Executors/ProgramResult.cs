@@ -14,6 +14,9 @@ internal sealed record ProgramResult(StagedAttempt Staged, ActivityOutcome? Fail
     /// <summary>The warning that a background process was killed; may be empty.</summary>
     internal string ProcessWarning { get; init; } = "";
 
+    /// <inheritdoc cref="Plugins.ProcessResult.Answer"/>
+    internal byte[]? Answer { get; init; }
+
     /// <summary>What was hashed of the outputs while they were written; null for nothing.</summary>
     internal GrowingOutputs? Hashed { get; init; }
 }

@@ -124,6 +124,7 @@ internal static class KeeperCodec
         writer.WriteOptional(result.FailureMatch);
         writer.Write(result.RunTime.Ticks);
         writer.Write(result.Age.Ticks);
+        writer.WriteLast(result.Answer);
     }
 
     /// <summary>Reads a program's result, or throws what its run has thrown.</summary>
@@ -146,6 +147,7 @@ internal static class KeeperCodec
             FailureMatch = reader.ReadOptional(),
             RunTime = new TimeSpan(reader.ReadInt64()),
             Age = new TimeSpan(reader.ReadInt64()),
+            Answer = reader.ReadLast(),
         };
     }
 }

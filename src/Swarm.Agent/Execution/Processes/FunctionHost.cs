@@ -7,8 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Processes;
 
 /// <summary>
-/// A process that runs one call after the other. It answers a successful call with a byte, and exits after any other,
-/// so a failure is reported exactly like that of a program.
+/// A process that runs one call after the other. It answers a successful call, and exits after any other, so a failure
+/// is reported exactly like that of a program. The answer is 0, or 1 with the length and the bytes of the value.
 /// </summary>
 internal sealed class FunctionHost : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class FunctionHost : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<ChildProcess> _started = NewSignal<ChildProcess>();
     private readonly Task<ProcessResult> _ended;
-    private volatile TaskCompletionSource<bool> _answer = NewSignal<bool>();
+    private volatile TaskCompletionSource<byte[]?> _answer = NewSignal<byte[]?>();
     private ChildProcess? _child;
     private ProgramUsage _used = ProgramUsage.None;
 
@@ -68,7 +68,7 @@ internal sealed class FunctionHost : IDisposable
         ChildProcess child = _child = await _started.Task;
         _runner.Limits.Watch.Move(child, confinement);
         Redirect(child, call.OutputPath, call.ErrorPath);
-        Task answer = (_answer = NewSignal<bool>()).Task;
+        Task<byte[]?> answer = (_answer = NewSignal<byte[]?>()).Task;
         long start = _runner.Time.GetTimestamp();
         _socket.Send(request);
         (bool hasOrphans, string? unfinished) = (false, null);
@@ -110,6 +110,7 @@ internal sealed class FunctionHost : IDisposable
             Usage = used,
             IsOutputCut = output.IsFileCut,
             FailureMatch = unfinished,
+            Answer = await answer,
         };
     }
 
@@ -139,12 +140,18 @@ internal sealed class FunctionHost : IDisposable
 
     private void ReadAnswers()
     {
-        byte[] answer = new byte[1];
+        const int Head = 1 + sizeof(ushort);
+        byte[] answer = new byte[Head + LoggedValues.MaxBytes];
         try
         {
-            while (_socket.Receive(answer) > 0)
+            for (int length = 0; length < answer.Length && _socket.Receive(answer.AsSpan(length)) is > 0 and int more;)
             {
-                _answer.TrySetResult(true);
+                length += more;
+                if (answer[0] == 0 || (length >= Head && length == Head + BitConverter.ToUInt16(answer, 1)))
+                {
+                    _answer.TrySetResult(answer[0] == 0 ? null : answer[Head..length]);
+                    length = 0;
+                }
             }
         }
         catch (ObjectDisposedException)

@@ -26,8 +26,8 @@ internal sealed class CollectStage(AttemptScope attempt)
             return null;
         }
 
-        RecordedOutputs outputs =
-            await attempt.RecordAsync(new StoredOutputs(files, staged.Inputs.BeganNanos), cancellationToken);
+        RecordedOutputs outputs = SmallValue.TryReuse(attempt, files)
+            ?? await attempt.RecordAsync(new StoredOutputs(files, staged.Inputs.BeganNanos), cancellationToken);
         RunFigures figures = attempt.Meter.Figures with { IsReused = true };
         return new AttemptResult(new ActivityOutcome.Succeeded(outputs.Manifest, figures))
         {
@@ -67,15 +67,24 @@ internal sealed class CollectStage(AttemptScope attempt)
                 ran.Staged.Secrets.Mask(new ProjectCopy(attempt.Workspace).RemoveStrayLinks(ran.Staged.Inputs.Layout));
         }
 
-        StoredOutputs stored = await StoreAsync(ran, wait, cancellationToken);
+        RecordedOutputs? recorded = SmallValue.TryCollect(attempt, ran.Answer);
+        StoredOutputs stored =
+            recorded is null ? await StoreAsync(ran, wait, cancellationToken) : new(recorded.Manifest.Files!);
 
         // An output may be a renamed or linked input, which its other readers can change until it is stored.
         string sharingWarning = await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
         IReadOnlyList<OutputFile> files = await RemadeOutputs.AsBeforeAsync(
             stored.Files, attempt.Order.EarlierOutputs, list => Services.Fabric.ReadListAsync(list, cancellationToken));
-        RecordedOutputs recorded = RecordedOutputs.None;
-        await wait.RunAsync(
-            async () => recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken));
+        if (recorded is null)
+        {
+            await wait.RunAsync(
+                async () => recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken));
+        }
+
+        if (ran.Answer is not null && attempt.Reusable is { } content)
+        {
+            Services.Staging.Spares.Offer(attempt.Workspace, content);
+        }
 
         // Without digests, no later run reuses the result.
         (Digest? reuseKey, Provenance? provenance) = changedInput is null ? ReuseOf(ran) : default;
@@ -87,7 +96,7 @@ internal sealed class CollectStage(AttemptScope attempt)
             ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings,
             linkWarning,
         ];
-        return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start)
+        return new CollectedOutputs(files, recorded!, reuseKey, provenance, warnings, start)
         {
             Leftovers = LeftoverKeeper.Keep(attempt, ran.Staged, files),
         };

@@ -52,6 +52,14 @@ internal sealed class InputStage(
 
     private async ValueTask<StagedAttempt> AddInputsAsync(StagedAttempt staged, CancellationToken cancellationToken)
     {
+        bool isFileless = FilelessCalls.MayAnswer(Spec);
+        if (isFileless && Services.Staging.Spares.Take(attempt.Workspace, attempt.Watch) is { } spare)
+        {
+            attempt.SetReusable(spare);
+            Digest? key = await Services.Staging.Cache.KeyOfAsync(attempt.Order, spare.Inputs.Plans, cancellationToken);
+            return staged with { Inputs = spare.Inputs, ReuseKey = key };
+        }
+
         attempt.Workspace.Create();
         await Services.Staging.Publisher.CheckDestinationsAsync(attempt.Workspace, cancellationToken);
         InputSharing sharing = Spec.Inputs.Any(input => input.IsReadOnly) && plugin.SharesInputs(Spec)
@@ -65,6 +73,11 @@ internal sealed class InputStage(
         {
             staged = await MaterialiseAsync(staged, sharing, transfers, cancellationToken);
             attempt.Meter.AddStaging(start, prefetchedBytes + transfers.Bytes);
+            if (isFileless && SpareWorkspaces.Describe(staged.Inputs) is { } content)
+            {
+                attempt.SetReusable(content);
+            }
+
             return staged;
         }
         catch (StagingEndedException ended)

@@ -31,6 +31,7 @@ internal sealed class PublishStage(AttemptScope attempt)
         await UploadAsync(manifest, cancellationToken);
         if (outputs.ReuseKey is { } key)
         {
+            await Services.Fabric.Store.AddValueAsync(manifest, attempt.Pins, cancellationToken);
             Services.Staging.Cache.Add(key, outputs.Files);
         }
 

@@ -74,7 +74,10 @@ internal sealed class ReuseChecker(
 
         long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
         RunFigures figures = new(transfers.Bytes, micros) { IsReused = true, Environment = environment.Description };
-        return new AttemptResult(new ActivityOutcome.Succeeded(candidate.Outputs, figures)) { Items = adopted.Items };
+
+        // The log has its value already.
+        OutputManifest outputs = candidate.Outputs.WithoutContent();
+        return new AttemptResult(new ActivityOutcome.Succeeded(outputs, figures)) { Items = adopted.Items };
     }
 
     private async Task<string?> CheckOwnerAndHostAsync(
@@ -160,7 +163,7 @@ internal sealed class ReuseChecker(
     {
         RunOrder order = attempt.Order;
         RecordedOutputs adopted = RecordedOutputs.None;
-        if (candidate.NeedsOutputs && candidate.Outputs.Count > 0)
+        if (candidate is { NeedsOutputs: true, Outputs: { Count: > 0, Content: null } })
         {
             ManifestFetcher fetcher =
                 fabric.ManifestFetcherFor(order.Activity.Campaign, attempt.Pins, transfers, candidate.Activity);

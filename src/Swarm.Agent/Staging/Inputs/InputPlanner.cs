@@ -32,7 +32,8 @@ internal sealed class InputPlanner(
     TransferTracker travel,
     ContentPins.Scope pins,
     FileDigestCache digests,
-    ManifestCache manifests)
+    ManifestCache manifests,
+    LoggedFiles logged)
 {
     private const int MaxListBytes = 256 << 20;
     private const int MaxOpenFetches = 64;
@@ -143,6 +144,13 @@ internal sealed class InputPlanner(
     private async Task<IReadOnlyList<PlannedFile>> PlanSourceAsync(
         ActivityInput input, CancellationToken cancellationToken)
     {
+        await (input.Ref switch
+        {
+            DataRef.At own when self.Matches(own.Place) => logged.ProvideAsync(own.Path, cancellationToken),
+            DataRef.Folder { Root: NamedFolder.AgentDir } folder =>
+                logged.ProvideAsync(RefPath.Join($"{RefPath.Campaigns}/{_campaign}", folder.Path), cancellationToken),
+            _ => default,
+        });
         switch (input.Ref)
         {
             case DataRef.Relative relative:
@@ -305,7 +313,7 @@ internal sealed class InputPlanner(
             .. from input in inputs.Where(input => input.Mirrors.Count == 0)
                let output = (DataRef.Output)input.Ref
                let made = ProducerOf(output)
-               where made.Outputs is { Holder.IsSite: false, Manifest.Files: not null }
+               where made.Outputs is { Holder.IsSite: false, Manifest: { Files: not null, Content: null } }
                from file in SelectFiles(output, input, made.Outputs.Manifest.Files!, _graph.Activities[made.Index])
                where file.SizeBytes is > 0 and <= SmallBlobFetcher.MaxBatchedBytes
                    && store.SizeOf(file.Digest!.Value) is null
@@ -325,6 +333,7 @@ internal sealed class InputPlanner(
         ManifestIndex all = await ReadManifestAsync(produced, producer, cancellationToken);
         List<PlannedFile> planned = SelectFiles(output, input, all, _graph.Activities[producer]);
         await store.EnsureEmptyBlobAsync(all.EmptyFolders, pins, cancellationToken);
+        await store.AddValueAsync(produced.Manifest, pins, cancellationToken);
         await ImportAsync(producer, planned.Select(file => (file.Digest!.Value, file.SizeBytes)), cancellationToken);
         planned.ForEach(file => pins.Pin(file.Digest!.Value));
         List<PlannedFile> missing = await FindMissingAsync(planned, cancellationToken);

@@ -31,6 +31,7 @@ internal sealed class ManifestFetcher(
             pins.Pin(file.Digest);
         }
 
+        await store.AddValueAsync(manifest, pins, cancellationToken);
         await small.FetchAsync(
             files.Select(file => (file.Digest, file.SizeBytes)),
             madeBy,

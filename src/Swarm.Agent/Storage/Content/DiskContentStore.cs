@@ -164,6 +164,20 @@ internal sealed class DiskContentStore : IContentStore
         });
     }
 
+    /// <summary>Stores and pins the file of some outputs if the log has its content.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal ValueTask AddValueAsync(
+        OutputManifest outputs, ContentPins.Scope pins, CancellationToken cancellationToken)
+    {
+        if (outputs is not { Content: { } value, Files: [{ Digest: var digest }] })
+        {
+            return default;
+        }
+
+        pins.Pin(digest);
+        return Find(digest) is null ? AddSmallAsync(digest, value, 0, cancellationToken) : default;
+    }
+
     /// <summary>
     /// Imports and pins a file. A file in a workspace stays there, read-only, and shares its data with the store.
     /// </summary>

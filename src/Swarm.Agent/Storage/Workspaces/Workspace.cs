@@ -178,6 +178,18 @@ internal sealed class Workspace
         }
     }
 
+    /// <summary>Takes the folders that another activity has passed on, in place of <see cref="Create"/>.</summary>
+    internal bool TryTakeSpare(Workspace spare)
+    {
+        _folders.Working.Prepare(Order.Activity.Campaign);
+        string moved = Root + spare.WorkingDir[spare.Root.Length..];
+        return IsCreated =
+            FileCalls.TryRename(spare.Root, Root) && (moved == WorkingDir || FileCalls.TryRename(moved, WorkingDir));
+    }
+
+    /// <summary>Leaves its folders to another activity.</summary>
+    internal void PassOn() => IsCreated = false;
+
     /// <summary>Removes the folders, whatever the program did to their modes.</summary>
     internal void Remove()
     {

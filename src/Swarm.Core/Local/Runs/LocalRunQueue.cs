@@ -203,7 +203,10 @@ internal sealed partial class LocalRunQueue(
         CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
         long expected =
             state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
-        RunOrder order = campaign.OrderOf(activity.Index, attempt, state.View);
+        RunOrder order = campaign.OrderOf(activity.Index, attempt, state.View) with
+        {
+            MayLogValue = state.Views.Protocol >= ProtocolVersion.LoggedValues && campaign.HasRoomForValues,
+        };
         return _runs[activity] = new Run(order, expected) { Since = now, ReportedAt = now };
     }
 

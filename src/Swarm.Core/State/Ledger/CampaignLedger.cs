@@ -448,7 +448,9 @@ internal sealed partial class CampaignLedger
                 Provenance? seen = result.Provenance is { IsAtHome: true } claimed && !author.Agent.IsSite
                     ? claimed with { IsAtHome = false } : result.Provenance;
                 campaign.Reuse.Produce(index, seen, campaign.HasControls && succeeded.Figures.IsReused);
-                Complete(campaign, index, succeeded, applied);
+                OutputManifest outputs = _protocol >= ProtocolVersion.LoggedValues && !author.Agent.IsSite
+                    ? succeeded.Outputs : succeeded.Outputs.WithoutContent();
+                Complete(campaign, index, succeeded with { Outputs = outputs }, applied);
                 break;
             case ActivityOutcome.Failed failed:
                 Fail(campaign, index, failed, applied);
@@ -637,7 +639,7 @@ internal sealed partial class CampaignLedger
     internal void Complete(CampaignRecord campaign, int index, ActivityOutcome.Succeeded succeeded, ApplyResult applied)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
-        record.Outputs = succeeded.Outputs;
+        campaign.SetOutputs(index, succeeded.Outputs);
         record.BeganMicros = _micros - succeeded.Figures.RunMicros - succeeded.Figures.KeepMicros;
         campaign.Set(index, ActivityState.Completed);
         if (_protocol >= ProtocolVersion.LostOutputs)
@@ -804,7 +806,7 @@ internal sealed partial class CampaignLedger
             AwaitAgain(campaign, child, producer, campaign.Activities[producer].Outputs!, applied);
         }
 
-        campaign.Activities[producer].Outputs = null;
+        campaign.SetOutputs(producer, null);
         campaign.Reuse.Forget(producer);
     }
 

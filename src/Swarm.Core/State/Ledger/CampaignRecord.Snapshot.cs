@@ -68,6 +68,7 @@ internal sealed partial class CampaignRecord
             ActivityRecord record = ActivityRecord.Load(from);
             Set(i, record.State);
             SetAttempt(i, record.Attempt);
+            SetOutputs(i, record.Outputs);
             Activities[i] = record;
         }
 

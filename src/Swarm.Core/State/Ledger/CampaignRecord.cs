@@ -18,6 +18,7 @@ internal sealed partial class CampaignRecord
     private readonly SortedDictionary<int, StatusNote> _notes = [];
     private Dictionary<int, ActivitySpec>? _raised;
     private SortedSet<int>? _repeated;
+    private long _loggedBytes;
 
     internal CampaignRecord(LogEntry.CampaignSubmitted submission, ulong accepted, long brokerMicros)
     {
@@ -111,6 +112,13 @@ internal sealed partial class CampaignRecord
 
     internal int FinalCount { get; private set; }
 
+    /// <summary>Whether each open attempt can add a value to the log. Those of another site go home as files.</summary>
+    internal bool HasRoomForValues => Owner.Site is null
+        && _loggedBytes + ((long)OpenCount * LoggedValues.MaxBytes) <= LoggedValues.MaxCampaignBytes;
+
+    private int OpenCount =>
+        Count(ActivityState.Assigned) + Count(ActivityState.StagingIn) + Count(ActivityState.Running);
+
     /// <summary>The attempt that it stands for, if another site delegated it and said so.</summary>
     internal DelegatedAttempt? Hosted => Graph.Activities is [.., { Delegated: { } one }] && Owner.Site is not null
         ? one : null;
@@ -128,7 +136,7 @@ internal sealed partial class CampaignRecord
         Failed = Count(ActivityState.Failed),
         Canceled = Count(ActivityState.Canceled),
         Skipped = Count(ActivityState.Skipped),
-        Running = Count(ActivityState.Assigned) + Count(ActivityState.StagingIn) + Count(ActivityState.Running),
+        Running = OpenCount,
         Reused = Reuse.ReusedCount,
         ResumeFrom = Graph.Settings.ResumeFrom ?? default,
         LastRequestMicros = LastRequestMicros,
@@ -140,7 +148,7 @@ internal sealed partial class CampaignRecord
     /// </summary>
     internal IEnumerable<(AgentId Agent, long Bytes)> StoredBytes =>
         from index in Enumerable.Range(0, Activities.Length)
-        where Activities[index] is { State: ActivityState.Completed, Outputs.Count: > 0 }
+        where Activities[index] is { State: ActivityState.Completed, Outputs: { Count: > 0, Content: null } }
         let holder = Activities[index].Holder.Agent
         group Reuse.OriginOf(index)?.Producer == holder ? 0 : Activities[index].Outputs!.TotalBytes by holder into sizes
         orderby sizes.Key
@@ -167,6 +175,13 @@ internal sealed partial class CampaignRecord
         {
             (_repeated ??= []).Add(index);
         }
+    }
+
+    /// <summary>Sets or removes an activity's outputs.</summary>
+    internal void SetOutputs(int index, OutputManifest? outputs)
+    {
+        _loggedBytes += (outputs?.Content?.Length ?? 0) - (Activities[index].Outputs?.Content?.Length ?? 0);
+        Activities[index].Outputs = outputs;
     }
 
     /// <summary>Sets an activity's state and updates the counts.</summary>
@@ -220,7 +235,7 @@ internal sealed partial class CampaignRecord
             ActivityRecord producer = Activities[parent];
             inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty)
             {
-                IsAtRisk = producer is { Outputs.Count: > 0, Holder.Agent.IsSite: false }
+                IsAtRisk = producer is { Outputs: { Count: > 0, Content: null }, Holder.Agent.IsSite: false }
                     && view?.Has(producer.Holder) == false,
                 IsBroughtHome = IsBroughtHome(parent),
             };

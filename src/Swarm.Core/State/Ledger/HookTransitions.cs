@@ -92,7 +92,7 @@ internal static class HookTransitions
         foreach (int hook in RearmedBy(campaign, retried))
         {
             campaign.Gates.Remove(hook);
-            campaign.Activities[hook].Outputs = null;
+            campaign.SetOutputs(hook, null);
         }
     }
 
@@ -153,7 +153,7 @@ internal static class HookTransitions
 
     private static void ReportSuccess(CampaignLedger ledger, CampaignRecord campaign, int hook, ApplyResult applied)
     {
-        campaign.Activities[hook].Outputs = null;
+        campaign.SetOutputs(hook, null);
         ledger.Reset(campaign, hook);
         campaign.Gates[hook] = new OpenGate(campaign.LastChange, HookEvent.Success);
         ledger.AwaitParents(campaign, hook, applied);

@@ -49,11 +49,11 @@ internal sealed class RecomputePlan
 
     /// <summary>
     /// Whether an activity has a result that a member should hold. Those at other sites, and reused intermediates that
-    /// nobody has looked for, have rules of their own.
+    /// nobody has looked for, have rules of their own. Every agent has one that is in the log.
     /// </summary>
     internal static bool CanBeLost(CampaignRecord campaign, int index) =>
         campaign.Activities[index] is { State: ActivityState.Completed, Holder.Agent.IsSite: false }
-        && !campaign.Reuse.IsUnverified(index);
+        && campaign.Activities[index].Outputs?.Content is null && !campaign.Reuse.IsUnverified(index);
 
     /// <summary>The longest chain of runs, or their total spread over all cores if that takes longer.</summary>
     internal long IdealMillis(MemberView view)

@@ -8,6 +8,7 @@ internal sealed class BackgroundWork
     // A thread that has completed its task takes a moment to become idle.
     private static readonly TimeSpan s_grace = TimeSpan.FromMilliseconds(100);
 
+    // The threads from before the first call, and those of the runtime that have been seen since.
     private readonly HashSet<string> _own = [.. Directory.EnumerateDirectories(Threads)];
 
     internal bool HasEnded() => SpinWait.SpinUntil(IsIdle, s_grace);
@@ -32,6 +33,7 @@ internal sealed class BackgroundWork
         ThreadPool.GetMaxThreads(out int all, out _);
         ThreadPool.GetAvailableThreads(out int idle, out _);
         return idle == all && ThreadPool.PendingWorkItemCount + Timer.ActiveCount == 0
-            && Directory.EnumerateDirectories(Threads).All(thread => _own.Contains(thread) || IsOfRuntime(thread));
+            && Directory.EnumerateDirectories(Threads)
+                .All(thread => _own.Contains(thread) || (IsOfRuntime(thread) && _own.Add(thread)));
     }
 }

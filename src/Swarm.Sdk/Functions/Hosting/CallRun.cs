@@ -35,10 +35,11 @@ internal sealed partial class CallRun
     private int LastItem => _firstItem + _calls - 1;
 
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
-    internal static int Run(CodeContext code)
+    internal static int Run(CodeContext code, AnswerStream? answer = null)
     {
         code.Enter(Environment.CurrentDirectory);
         (CallRun run, TextWriter error) = (new(code), Console.Error);
+        run._writer.Answer = answer;
         AppDomain.CurrentDomain.ProcessExit += RefuseExit;
         try
         {
@@ -76,28 +77,6 @@ internal sealed partial class CallRun
             Environment.GetEnvironmentVariable(ItemMentions.VariableOf($"%%{match.Groups[1].Value}%%")) is { } value
                 ? JsonEncodedText.Encode(value).Value : match.Value);
 
-    // It might be writing an output, which would be collected half done.
-    private static void RequireNoChildren()
-    {
-        foreach (string thread in Directory.EnumerateDirectories("/proc/self/task"))
-        {
-            try
-            {
-                if (File.ReadAllText($"{thread}/children").Split(' ') is [[_, ..] child, ..]
-                    && !File.ReadAllText($"/proc/{child}/stat").Contains(") Z ", StringComparison.Ordinal))
-                {
-                    throw new InvalidOperationException(
-                        $"The function has returned while '{File.ReadAllText($"/proc/{child}/comm").Trim()}' is still "
-                        + "running. Wait for each process that it starts.");
-                }
-            }
-            catch (IOException)
-            {
-                // The thread or the child has ended.
-            }
-        }
-    }
-
     private void Run()
     {
         LocalZone.Adopt(_code.Folder);
@@ -134,7 +113,7 @@ internal sealed partial class CallRun
         }
 
         RequireFilesUnchanged(result);
-        RequireNoChildren();
+        ChildProcesses.RequireNone();
         _process.Restore();
         if (_code.Statics.End(call) is { } warning)
         {
@@ -228,6 +207,8 @@ internal sealed partial class CallRun
     {
         ReadFunction = (described, type) => Closures.Create(described, type, _code.TypeOf, ValueReader.Current),
         FillItem = FillItem,
+        Given = Environment.GetEnvironmentVariable(FunctionCalls.ValuesVariable)?.Split('\n')
+            .Select(line => line.Split(' ', 2)).ToDictionary(line => line[1], line => line[0]),
         Aliases = _aliases,
         OnFile = NoteFile,
     };

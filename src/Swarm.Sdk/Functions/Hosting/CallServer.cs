@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -13,6 +12,7 @@ namespace Swarm.Sdk.Functions.Hosting;
 internal static class CallServer
 {
     private const int DuplicateAndCloseOnExec = 1030;
+    private const short PeerClosed = 0x2000;
 
     /// <summary>Runs the process, and ends it whichever threads a function has left.</summary>
     internal static int Run(string[] args)
@@ -37,30 +37,34 @@ internal static class CallServer
     private static int Serve(CodeContext code)
     {
         using FileStream link = TakeStandardInput();
-        using BlockingCollection<string[]> requests = new BlockingCollection<string[]>(1);
-        new Thread(() => Read(link, requests.Add)) { IsBackground = true }.Start();
+        using BinaryReader requests = new(link);
+        int descriptor = (int)link.SafeFileHandle.DangerousGetHandle();
+        new Thread(() => EndWith(descriptor)) { IsBackground = true }.Start();
         using FileStream answers =
             new(new SafeFileHandle(link.SafeFileHandle.DangerousGetHandle(), false), FileAccess.Write, 0);
         BackgroundWork background = new();
         long keptBytes = 0;
         while (true)
         {
-            string[] request = requests.Take();
+            string[] request = Read(requests);
             string[][] variables = [.. request.Skip(1).Select(variable => variable.Split('=', 2))];
             Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], variable[1]));
             Environment.CurrentDirectory = request[0];
 
             // What goes on running would write into the folder of the next call.
-            int exitCode = CallRun.Run(code);
+            using AnswerStream? value =
+                Environment.GetEnvironmentVariable(FunctionCalls.AnswerVariable) is null ? null : new();
+            int exitCode = CallRun.Run(code, value);
             if (exitCode != 0 || !background.HasEnded())
             {
+                value?.Spill();
                 Environment.Exit(exitCode);
             }
 
             Environment.CurrentDirectory = "/";
             Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], null));
             keptBytes = FreeGarbage(keptBytes);
-            answers.WriteByte(0);
+            answers.Write(value?.Answer ?? [0]);
         }
     }
 
@@ -76,21 +80,29 @@ internal static class CallServer
         return Environment.WorkingSet;
     }
 
-    // It goes on reading during a call, so that the host never outlives the process that started it.
-    private static void Read(Stream link, Action<string[]> add)
+    private static string[] Read(BinaryReader requests)
     {
         try
         {
-            using BinaryReader reader = new(link);
-            while (true)
-            {
-                add(Encoding.UTF8.GetString(reader.ReadBytes(reader.ReadInt32())).Split('\0'));
-            }
+            return Encoding.UTF8.GetString(requests.ReadBytes(requests.ReadInt32())).Split('\0');
         }
         catch (IOException)
         {
             Process.GetCurrentProcess().Kill();
+            throw;
         }
+    }
+
+    // The host never outlives the process that started it, also during a call. A request does not wake this thread.
+    private static void EndWith(int link)
+    {
+        PollRequest request = new(link, PeerClosed, 0);
+        while (Poll(ref request, 1, -1) <= 0)
+        {
+            // A signal has interrupted it.
+        }
+
+        Process.GetCurrentProcess().Kill();
     }
 
     // Functions and the programs that they start read an empty input, as in a process of their own.
@@ -99,7 +111,7 @@ internal static class CallServer
         SafeFileHandle link = new(Control(0, DuplicateAndCloseOnExec, 3), ownsHandle: true);
         using SafeFileHandle nothing = File.OpenHandle("/dev/null");
         _ = Duplicate((int)nothing.DangerousGetHandle(), 0);
-        return new FileStream(link, FileAccess.Read, 0);
+        return new FileStream(link, FileAccess.Read);
     }
 
     [DllImport("libc", EntryPoint = "fcntl")]
@@ -107,4 +119,9 @@ internal static class CallServer
 
     [DllImport("libc", EntryPoint = "dup2")]
     private static extern int Duplicate(int from, int to);
+
+    [DllImport("libc", EntryPoint = "poll")]
+    private static extern int Poll(ref PollRequest request, nuint count, int timeoutMillis);
+
+    private readonly record struct PollRequest(int Descriptor, short Events, short Happened);
 }

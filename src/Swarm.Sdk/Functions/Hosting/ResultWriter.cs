@@ -17,6 +17,9 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
     /// <summary>The folder whose new files are moved, and not copied; null for none.</summary>
     internal CallFolder? Scratch { get; set; }
 
+    /// <summary>Takes the value in place of its file; null for none.</summary>
+    internal AnswerStream? Answer { get; set; }
+
     /// <summary>Writes a value, or nothing if its type is <c>void</c>.</summary>
     internal void WriteValue(object? value, Type type)
     {
@@ -116,7 +119,9 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
 
     private void WriteFile(string path, Action<Utf8JsonWriter> write)
     {
-        using FileStream file = File.Create(Path.Combine(folder, path), 1 << 16);
+        AnswerStream? answer = path == name ? Answer : null;
+        answer?.Path = Path.Combine(folder, path);
+        using Stream file = answer ?? (Stream)File.Create(Path.Combine(folder, path), 1 << 16);
         using (Utf8JsonWriter writer = new(new StreamBuffer(file), ValueContracts.WriterOptions))
         {
             write(writer);

@@ -37,7 +37,7 @@ internal sealed class ActivityEnds
 
     private async Task FollowAsync(CampaignRun run)
     {
-        await foreach (CampaignEvent change in run.Events().ConfigureAwait(false))
+        await foreach (CampaignEvent change in run.ReadEventsAsync(0, withValues: true).ConfigureAwait(false))
         {
             run.Values.OnEvent(change);
             if (change is { Activity: { } name } && change.State.IsFinal())

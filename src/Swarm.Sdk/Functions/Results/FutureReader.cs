@@ -7,7 +7,7 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Sdk.Functions.Results;
 
 /// <summary>Waits for a future in the campaign's program, and downloads its value.</summary>
-internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachments)
+internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachments, string[] activities)
 {
     private const int MaxFetches = 8;
 
@@ -23,9 +23,9 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
                     : "It is in the body of a block; read the block's output in a function."));
         }
 
-        FutureReader reader = new(run, typeof(T), call.HasAttachments);
         string[] names = call is { Mode: CallMode.Map, Items: not null }
             ? [.. Batches.Of(activity.Draft).Select(batch => batch.Name)] : [activity.Name];
+        FutureReader reader = new(run, typeof(T), call.HasAttachments, names);
         bool isJoin = call is { Mode: CallMode.Map, Items: null };
         object?[][] values = new object?[names.Length][];
         await Parallel.ForAsync(
@@ -45,11 +45,20 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
             await RequireCompletedAsync(activity, cancellationToken).ConfigureAwait(false);
         }
 
+        if (run.Values.Take(activity) is { IsEmpty: false } logged)
+        {
+            using MemoryStream json = new(logged.ToArray());
+            return [new ValueReader("").Read(json, type)];
+        }
+
         try
         {
             return await run.Holders.FetchAsync(
-                activity, () => FetchAsync(activity, isJoin, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+                activity,
+                activities,
+                () => FetchAsync(activity, isJoin, cancellationToken),
+                () => RequireCompletedAsync(activity, cancellationToken),
+                cancellationToken).ConfigureAwait(false);
         }
         catch (IOException refused)
         {

@@ -4,7 +4,7 @@ namespace Swarm.Sdk.Functions.Values;
 internal static class ValueFiles
 {
     /// <summary>A call's result, or the array of the results of some calls of a map.</summary>
-    internal const string Value = "value.json";
+    internal const string Value = LoggedValues.File;
 
     /// <inheritdoc cref="FunctionCalls.Attachments"/>
     internal const string Attachments = FunctionCalls.Attachments;

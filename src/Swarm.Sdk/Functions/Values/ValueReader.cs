@@ -23,6 +23,9 @@ internal sealed record ValueReader(string Folder)
     /// <summary>The values of the call that the campaign's program has given.</summary>
     internal AliasLinker Aliases { get; init; } = new();
 
+    /// <summary>The results that have no file, in Base64, by their paths; null for none.</summary>
+    internal IReadOnlyDictionary<string, string>? Given { get; init; }
+
     /// <summary>Is told the path and the type of each file in a value; null for nobody.</summary>
     internal Action<string, Type>? OnFile { get; init; }
 
@@ -44,6 +47,12 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Reads a result, whose own paths start at the folder of its file.</summary>
     internal object? ReadResult(string path, Type type)
     {
+        if (Given?.GetValueOrDefault(path) is { } value)
+        {
+            using MemoryStream json = new(Convert.FromBase64String(value));
+            return new ValueReader("").Read(json, type);
+        }
+
         using FileStream file = File.OpenRead(PathOf(path));
         return new ValueReader(Path.GetDirectoryName(file.Name)!) { OnFile = OnFile }.Read(file, type);
     }

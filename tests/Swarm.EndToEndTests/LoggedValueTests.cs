@@ -1,0 +1,57 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+[Trait("Tier", "Full")]
+[Trait("Run", "CI")]
+public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+
+    [RequiresTool("nats-server")]
+    public async Task A_small_value_outlives_its_agent_and_a_large_one_is_computed_again()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("c.cs", $$"""
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("values");
+            var here = c.Step("here").Call(() => 6).On("a");
+            var small = c.Step("small").Call(x => x * 7, here).On("b");
+            var large = c.Step("large").Map(Enumerable.Range(0, 24), Large);
+            var gate = c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.1; done").On("a");
+            var script = c.Step("script").Bash($"cat {small} > {Out("copy")}").After(gate).On("a");
+            var next = c.Step("next").Call((x, copy) => $"{x + 1} {Text(copy.Path)}", small, script.Output);
+            await c.DispatchAsync();
+            Console.WriteLine($"= {await next} {await small} {(await large).Sum(text => text.Length)}");
+            static string Text(string path) => File.ReadAllText(path).Trim();
+            static string Large(int i)
+            {
+                File.AppendAllText("{{swarm.ExecutionLog}}" + Environment.GetEnvironmentVariable("SWARM_AGENT"), "x");
+                while (!File.Exists("{{swarm.ExecutionLog}}b")) Thread.Sleep(50);
+                return new string((char)('a' + i), 3000);
+            }
+            """);
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        string id = await swarm.Queries.WaitUntilKnownAsync("last", "a", s_limit);
+        int completed = 0;
+        await swarm.Queries.FollowAsync(
+            id, "a", s_limit, change => change.State != Model.ActivityState.Completed || ++completed < 26);
+        Assert.False(Directory.Exists(Path.Combine(swarm["a"].StateFolder, "data", "campaigns", id, "here")));
+
+        await swarm["b"].KillAsync();
+        swarm.Open("gate");
+
+        CommandResult result = (await run.WaitAsync(s_limit)).AssertSuccess();
+        Assert.Contains("= 43 42 42 72000", result.Output);
+        Assert.Contains("so it is computed again", result.Error);
+        foreach ((string path, string value) in new[]
+        {
+            ($"{id}/small/value.json", "42"), ($"a://campaigns/{id}/here/value.json", "6"),
+        })
+        {
+            (await swarm.RunAsync("data", "get", path, value, "--agent", "a")).AssertSuccess();
+            Assert.Equal(value, File.ReadAllText(swarm.Home.File(value)).Trim());
+        }
+    }
+}
