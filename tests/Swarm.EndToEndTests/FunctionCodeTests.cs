@@ -39,6 +39,37 @@ public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) 
         Assert.All([1, 2, 3], seed => Assert.Equal("x", File.ReadAllText($"{swarm.ExecutionLog}{seed}")));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_process_loads_a_captured_value_once_and_a_call_that_changes_it_fails()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+
+        CommandResult result = await RunAsync(swarm.Home, """
+            var c = new Swarm.Sdk.Campaign("kept");
+            double[] array = new double[100_000], twin = new double[100_000];
+            List<int[]> rows = [.. Enumerable.Range(0, 3000).Select(i => new[] { i })];
+            int[][] shared = [.. rows];
+            var seen = c.Step("first").Call(() => new List<string>());
+            for (int i = 0; i < 4; i++)
+            {
+                int[] own = [i];
+                seen = c.Step("use", i).Call(
+                    (all, row) => all.Append($"{Environment.ProcessId} {Id(array)} {Id(rows)} "
+                        + $"{array != twin && rows.IndexOf(row) == own[0] && shared[7] == rows[7]}").ToList(),
+                    seen,
+                    rows[i]);
+            }
+
+            var changed = c.Step("change").Call(all => array[^1] = all.Count, seen);
+            await c.DispatchAsync();
+            Console.WriteLine($"= {string.Join(',', (await seen).Distinct().Select(one => one.Split(' ')[^1]))}");
+            static int Id(object one) => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(one);
+            """);
+
+        Assert.Equal(["= True"], LinesOf(result));
+        Assert.Contains("has changed the captured 'array'", result.Output);
+    }
+
     [RequiresTool("nats-server", "dotnet")]
     [Trait("Tier", "Full")]
     public async Task A_package_comes_whole_and_may_be_another_version_of_one_that_the_sdk_uses()

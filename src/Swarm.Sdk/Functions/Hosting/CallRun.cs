@@ -98,7 +98,9 @@ internal sealed partial class CallRun
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
         SharedFunction function = new(
-            onCapture => ReadFunction(call.GetProperty("function"), type, onCapture), mode == CallMode.Call);
+            onCapture => ReadFunction(call.GetProperty("function"), type, onCapture),
+            mode == CallMode.Call,
+            _code.Captured);
         if (mode == CallMode.Call)
         {
             object?[] values =
@@ -124,7 +126,11 @@ internal sealed partial class CallRun
     private object ReadFunction(JsonElement source, Type type, Action<string?, object?, Type> onCapture)
     {
         _aliases.Keep(0);
-        return Source.Read(source, type, _reader with { OnFile = NoteCaptured, OnCapture = onCapture })!;
+        _code.Captured.Begin();
+        return Source.Read(
+            source,
+            type,
+            _reader with { OnFile = NoteCaptured, OnCapture = onCapture, ReadVariable = _code.Captured.Read })!;
     }
 
     // An item may refer to captured objects, so it is read after the check of the call before it.

@@ -27,6 +27,8 @@ internal sealed class CodeContext(bool loadsFiles) : AssemblyLoadContext("campai
 
     internal StaticWatch Statics => field ??= new(TypeOf);
 
+    internal KeptValues Captured { get; } = new();
+
     private string CodeFolder => _home ?? Path.Combine(Folder, ValueFiles.Code);
 
     /// <summary>Begins a call in a working directory. All calls of a process have the same code there.</summary>

@@ -12,12 +12,15 @@ internal sealed class SharedFunction
     private readonly ConcurrentQueue<(string? Name, object? Value, Type Type, int? Hash)> _captured = [];
     private readonly Func<Action<string?, object?, Type>, object> _read;
     private readonly bool _isCalledOnce;
+    private readonly KeptValues? _kept;
 
     /// <param name="read">Reads the function with a <see cref="ValueReader.OnCapture"/>.</param>
     /// <param name="isCalledOnce">Whether the values of futures need no check.</param>
-    internal SharedFunction(Func<Action<string?, object?, Type>, object> read, bool isCalledOnce)
+    /// <param name="kept">The values whose hashes are known; null for none.</param>
+    internal SharedFunction(
+        Func<Action<string?, object?, Type>, object> read, bool isCalledOnce, KeptValues? kept = null)
     {
-        (_read, _isCalledOnce) = (read, isCalledOnce);
+        (_read, _isCalledOnce, _kept) = (read, isCalledOnce, kept);
         Current = read(Note);
     }
 
@@ -59,7 +62,9 @@ internal sealed class SharedFunction
     {
         if (value is not string && !type.IsPrimitive && (name is not null || !_isCalledOnce))
         {
-            _captured.Enqueue((name, value, type, HashOf(value, type)));
+            // A future may be read on any thread, but is never kept.
+            int? known = name is null ? null : _kept?.HashOf(value, type);
+            _captured.Enqueue((name, value, type, known ?? HashOf(value, type)));
         }
     }
 }

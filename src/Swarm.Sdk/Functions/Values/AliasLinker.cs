@@ -8,6 +8,7 @@ internal sealed class AliasLinker
 {
     private readonly List<object?> _values = [];
     private readonly Dictionary<IDictionary, object[]> _keys = new(ReferenceEqualityComparer.Instance);
+    private bool _refersBack;
 
     /// <summary>How many values later ones can refer to.</summary>
     internal int Count => _values.Count;
@@ -25,11 +26,24 @@ internal sealed class AliasLinker
         {
             foreach (JsonElement alias in aliases.EnumerateArray())
             {
+                _refersBack |= alias[0][0].GetInt32() != alias[1][0].GetInt32();
                 Replace(_values, PathOf(alias[0]), PathOf(alias[1]).Aggregate((object)_values, PartOf));
             }
         }
 
         return _values[^1];
+    }
+
+    /// <summary>
+    /// Reads the next value, and also returns what adds it to the linker of another call. That is null if the value
+    /// shares an object with an earlier one.
+    /// </summary>
+    internal (object? Value, Action<AliasLinker>? AddTo) Record(Func<object?> read)
+    {
+        (int first, _refersBack) = (_values.Count, false);
+        object? value = read();
+        List<object?> added = _values[first..];
+        return (value, _refersBack ? null : other => other._values.AddRange(added));
     }
 
     /// <summary>Forgets all but the first values.</summary>

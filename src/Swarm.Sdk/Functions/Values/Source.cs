@@ -39,7 +39,7 @@ internal static class Source
     /// <summary>Reads a value, and tells <see cref="ValueReader.OnCapture"/>.</summary>
     internal static object? ReadCaptured(string? name, JsonElement source, Type type, ValueReader reader)
     {
-        object? value = Read(source, type, reader);
+        object? value = ((name is null ? null : reader.ReadVariable) ?? Read)(source, type, reader);
         reader.OnCapture?.Invoke(name, value, type);
         return value;
     }

@@ -9,6 +9,7 @@ internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
 {
     private HashCode _hash;
     private byte[] _buffer = new byte[4096];
+    private bool _isData = true;
 
     public void Advance(int count) => _hash.AddBytes(_buffer.AsSpan(0, count));
 
@@ -19,16 +20,11 @@ internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
 
     /// <summary>The hash of a value, without the content of its files, futures and functions.</summary>
     /// <exception cref="UnsendableException">It is not a value that can be sent.</exception>
-    internal static int Of(object? value, Type type)
-    {
-        ValueHash sink = new();
-        using (Utf8JsonWriter writer = new(sink))
-        {
-            sink.Write(writer, value, type);
-        }
+    internal static int Of(object? value, Type type) => Read(value, type)._hash.ToHashCode();
 
-        return sink._hash.ToHashCode();
-    }
+    /// <summary>The same if it holds no file, future or function, and otherwise null.</summary>
+    internal static int? OfData(object? value, Type type) =>
+        Read(value, type) is { _isData: true } sink ? sink._hash.ToHashCode() : null;
 
     internal override string AddArray(Array array)
     {
@@ -36,9 +32,23 @@ internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
         return "";
     }
 
-    internal override string AddFile(object file) => $"{file}";
+    internal override string AddFile(object file) => NoData($"{file}");
 
-    internal override JsonNode AddFuture(Future future) => 0;
+    internal override JsonNode AddFuture(Future future) => NoData(0);
 
-    internal override JsonNode AddFunction(Delegate function) => 0;
+    internal override JsonNode AddFunction(Delegate function) => NoData(0);
+
+    private static ValueHash Read(object? value, Type type)
+    {
+        ValueHash sink = new();
+        using Utf8JsonWriter writer = new(sink);
+        sink.Write(writer, value, type);
+        return sink;
+    }
+
+    private T NoData<T>(T standIn)
+    {
+        _isData = false;
+        return standIn;
+    }
 }

@@ -20,6 +20,9 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Is told each captured variable by name, and each future's value without; null for nobody.</summary>
     internal Action<string?, object?, Type>? OnCapture { get; init; }
 
+    /// <summary>Gives the value of a captured variable from its source; null to read it each time.</summary>
+    internal Func<JsonElement, Type, ValueReader, object?>? ReadVariable { get; init; }
+
     /// <summary>The values of the call that the campaign's program has given.</summary>
     internal AliasLinker Aliases { get; init; } = new();
 
