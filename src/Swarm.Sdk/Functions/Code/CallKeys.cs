@@ -30,14 +30,16 @@ internal sealed partial class CallKeys
         Reach = reach;
         IEnumerable<MemberInfo> members = reach.Reached.Select(one => one.Node.Member).OfType<MemberInfo>();
         _numbered = [.. members.SelectMany(GeneratedNames.NumberedIn)];
+        CodeReach[] all = reach.UsesPackage && bundle.Findable is { } findable ? [reach, findable] : [reach];
         KeyValuePair<string, string>[] files =
-            [.. reach.IsOpaque ? bundle.Files : reach.DependsOnPackages ? bundle.PackageFiles : []];
+            [.. all.Any(one => one.IsOpaque) ? bundle.Files : reach.DependsOnPackages ? bundle.PackageFiles : []];
         StringBuilder code = new();
-        reach.Describe(code);
+        Array.ForEach(all, one => one.Describe(code));
         _code = Shorten(code.AppendJoin('\0', files), DigestLength);
         _members =
         [
-            .. reach.Reached.Select(one => KeyValuePair.Create(one.Label, $"{one.Node.Digest}")).Concat(files)
+            .. all.SelectMany(one => one.Reached).DistinctBy(one => one.Node)
+                .Select(one => KeyValuePair.Create(one.Label, $"{one.Node.Digest}")).Concat(files)
                 .Where(one => one.Key.Length > 0).GroupBy(one => NotInName().Replace(one.Key, "_"), one => one.Value)
                 .Select(parts => $"{parts.Key}={Shorten(new(string.Concat(parts)), MemberDigestLength)}")
                 .Take(ManyMembers),

@@ -17,6 +17,7 @@ internal sealed class CodeBundle
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     private readonly HashSet<Assembly> _assemblies = [];
+    private bool? _hasSearch;
 
     /// <summary>Stores the assemblies, those that they refer to, and the files of their packages.</summary>
     /// <exception cref="UnsendableException">One has no file.</exception>
@@ -68,6 +69,10 @@ internal sealed class CodeBundle
     /// <summary>The same without the campaign's own assemblies.</summary>
     internal IEnumerable<KeyValuePair<string, string>> PackageFiles =>
         Files.ExceptBy(Own.Select(assembly => $"{assembly.GetName().Name}.dll"), file => file.Key);
+
+    /// <summary>The campaign's code that a package may find on its own; null if no package looks for any.</summary>
+    internal CodeReach? Findable =>
+        (_hasSearch ??= _assemblies.Except(Own).Any(TypeSearch.IsIn)) ? Graph.Declared : null;
 
     internal static bool IsOwn(Assembly assembly) =>
         assembly.GetReferencedAssemblies().Any(name => name.Name == typeof(Campaign).Assembly.GetName().Name);

@@ -21,8 +21,24 @@ internal sealed class CodeGraph(IReadOnlyCollection<Assembly> own)
             .OrderBy(method => method.MetadataToken),
     ];
 
+    /// <summary>All that the author's types can reach, apart from the class of the main program.</summary>
+    internal CodeReach Declared => field ??= new(
+        this,
+        [
+            .. Named.SelectMany(type => type.GetMethods(Closures.OwnMembers).OrderBy(one => one.MetadataToken))
+                .Where(one => one.Name is not ['<', ..]),
+        ],
+        Named);
+
+    private IEnumerable<Type> Named => Types.Where(type =>
+        type != type.Assembly.EntryPoint?.DeclaringType && IsNamed(type));
+
     internal CodeNode NodeOf(MemberInfo member) => _nodes.GetValueOrDefault((member.Module, member.MetadataToken))
         ?? (_nodes[(member.Module, member.MetadataToken)] = new(CodeNode.DefinitionOf(member), own));
+
+    private static bool IsNamed(Type? type) =>
+        type is null || (GeneratedNames.IsWritten(type) && !type.IsDefined(typeof(CompilerGeneratedAttribute))
+            && IsNamed(type.DeclaringType));
 
     private static IEnumerable<Type> TypesOf(Assembly assembly)
     {

@@ -192,6 +192,41 @@ public sealed partial class CodeEditTests : IDisposable
     }
 
     [Theory]
+    [InlineData("=> 10", "=> 20", true)]
+    [InlineData("class Rule", "class Other : Package.IRule { public int Get() => 5; } class Rule", true)]
+    [InlineData("n + 1", "n + 2", false)]
+    public async Task A_package_that_searches_for_types_can_reach_all_but_the_main_program(
+        string before, string after, bool isChanged)
+    {
+        const string Source = """
+            _ = c.Step("a").Call(() => Package.Rules.Sum());
+            _ = c.Step("b").Call(n => n + 1, 1);
+            ¦class Rule : Package.IRule { public int Get() => 10; }
+            """;
+        const string Scanner = """
+            using System.Linq;
+            namespace Package;
+            public interface IRule { int Get(); }
+            public static class Rules
+            {
+                public static int Sum() => System.Reflection.Assembly.GetCallingAssembly().GetTypes()
+                    .Where(typeof(IRule).IsAssignableFrom)
+                    .Sum(type => ((IRule)System.Activator.CreateInstance(type)!).Get());
+            }
+            """;
+
+        string[] earlier = await CodeOfAsync(Source), later = await CodeOfAsync(Source.Replace(before, after));
+
+        Assert.Equal([isChanged, !isChanged], earlier.Zip(later, (one, other) => one != other));
+
+        async Task<string[]> CodeOfAsync(string text) =>
+        [
+            .. (await _programs.Run(text.Split('¦')[0], text.Split('¦')[1], Scanner).Campaign.FreezeAsync(default))
+                .Graph.Activities.Select(spec => CallKey.Of(spec)!.Code),
+        ];
+    }
+
+    [Theory]
     [InlineData("v c Mean=1", ProtocolVersion.CallKeys, "")]
     [InlineData("v d Mean=2", ProtocolVersion.CallKeys, "the code of 'Mean' changed")]
     [InlineData("w d", ProtocolVersion.CallKeys, "its code, the values that it gets changed")]
