@@ -54,4 +54,44 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
             Assert.Equal(value, File.ReadAllText(swarm.Home.File(value)).Trim());
         }
     }
+
+    [RequiresTool("nats-server")]
+    public async Task A_call_that_ends_while_its_agent_is_away_keeps_its_value_and_no_call_sees_files_of_another()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("values");
+            var seen = c.Step("away").Call(() =>
+            {
+                File.AppendAllText("{{swarm.ExecutionLog}}", "away - -\n");
+                while (!File.Exists("{{swarm.Home.File("gate")}}")) Thread.Sleep(50);
+                File.WriteAllText("{{swarm.Home.File("ended")}}", "");
+                return "kept";
+            });
+            for (int i = 0; i < 9; i++)
+            {
+                seen = c.Step("next", i).Call((before, turn) =>
+                {
+                    string[] places = ["note", ".swarm-code/note", "../note"];
+                    string found = $"{before} {places.Count(File.Exists)}";
+                    if (turn % 3 == 1) File.WriteAllText(places[turn / 3], "");
+                    return found;
+                }, seen, i);
+            }
+
+            await c.DispatchAsync();
+            """);
+        (await swarm.RunAsync("campaign", "run", "c.cs", "--detach")).AssertSuccess();
+        await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "the call has started");
+
+        await swarm["a"].KillAsync();
+        swarm.Open("gate");
+        await Until.HoldsAsync(() => File.Exists(swarm.Home.File("ended")), s_limit, "the call has ended");
+        await swarm["a"].StartAsync();
+
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync("values", "a")).State);
+        Assert.Single(swarm.Executions());
+        (await swarm.RunAsync("data", "get", "values/next-8/value.json", "last")).AssertSuccess();
+        Assert.Equal("\"kept 0 0 0 0 0 0 0 0 0\"", File.ReadAllText(swarm.Home.File("last")).Trim());
+    }
 }

@@ -26,6 +26,12 @@ public sealed class DataRouteTests
         await c.DispatchAsync();
         """;
 
+    private const string Call = """
+        var c = new Swarm.Sdk.Campaign("call");
+        _ = c.Step("work").Call(() => "bobs-value").On("store");
+        await c.DispatchAsync();
+        """;
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
     private static readonly string[] s_users = ["ann", "bob", Operator];
 
@@ -63,6 +69,10 @@ public sealed class DataRouteTests
             ("data get, by campaign", "bobs-result", Bob, Get("bobs/work")),
             ("data get, the campaign's folder", "bobs-result", Bob, Get("store://campaigns/bobs")),
             ("data get, leftovers", "bobs-leftover", Bob, Get("untidy", "--leftovers")),
+            ("data get, a value in the log", "bobs-value", Bob, Get("call/work/value.json", "--agent", edge)),
+            ("data get, its path", "bobs-value", Bob, Get("store://campaigns/call/work/value.json")),
+            ("that path as an input", "bobs-value", Bob, Run("edge", "store://campaigns/call/work/value.json")),
+            ("a value in the log, with its event", "bobs-value", Bob, WatchAsync),
             ("data ls", "\"out\"", Bob, Command("data", "ls", "bobs", "--all", "-o", "json")),
             ("data locate, names", "secret-name", Operator, Command("data", "locate", "store://closed")),
             ("a reference, a world-readable file", "open-data", All, Run("store", "store://open/x")),
@@ -157,6 +167,7 @@ public sealed class DataRouteTests
             ["--id", "bobs", .. Job("echo bobs-log >&2; echo bobs-result", "store", "upload", "store://open/bob")],
             Job("echo bobs-there", "site:hpc", saveTo: "site:hpc/node://bob"),
             ["--id", "untidy", bob.File("untidy.cs", Untidy)],
+            ["--id", "call", bob.File("call.cs", Call)],
             Job("echo late", saveTo: "store://late/bobs-late"),
             ["--results", "nonce", .. Job("head -c 9 /dev/urandom | base64")],
         ];
@@ -225,6 +236,13 @@ public sealed class DataRouteTests
         }
 
         return await Command("activity", "logs", $"{graph.Id}/work", "--follow")(user);
+    }
+
+    private async Task<string> WatchAsync(string user)
+    {
+        using SwarmClient client = _facility.Connect(user);
+        return string.Concat(await client.WatchAsync("call", 0, 0, default, withValues: true)
+            .Select(change => Encoding.UTF8.GetString(change.Value.Span)).ToListAsync());
     }
 
     private async Task<string> ConfirmAsync(string user)
