@@ -55,6 +55,13 @@ internal static class FunctionCalls
     internal static bool IsCall(ActivitySpec activity) =>
         activity.Arguments is [Program, ..] && activity.Environment.ContainsKey(CallVariable);
 
+    /// <summary>
+    /// Lets a campaign's program or a warm host optimise a method only after 28,672 calls. Most of their code runs once
+    /// for each activity, which does not repay that. Hot loops are still optimised at once.
+    /// </summary>
+    internal static void OptimiseLate(IDictionary<string, string?> variables) =>
+        variables.TryAdd("DOTNET_TC_CallCountThreshold", "0x7000");
+
     /// <summary>What an activity does with its function; null if it has none, or does not say.</summary>
     internal static CallMode? ModeOf(ActivitySpec activity)
     {

@@ -226,8 +226,7 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
-        // Most of its code runs once for each activity, which does not repay optimising it. Hot loops still are.
-        start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x7000");
+        FunctionCalls.OptimiseLate(start.Environment);
         _folders?.Configure(start);
 
         // The compiler's errors are needed for hints.

@@ -45,6 +45,7 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
         SortedDictionary<string, string> variables =
             new(call.Environment.Where(one => !IsOfCall(one)).ToDictionary(), StringComparer.Ordinal);
         string key = string.Join('\0', variables);
+        FunctionCalls.OptimiseLate(variables!);
         MakeRoom(except: key);
         FunctionHost host = Take(key) ?? new(runner, new ProcessSpec
         {
