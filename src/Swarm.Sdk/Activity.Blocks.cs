@@ -4,12 +4,21 @@ namespace Swarm.Sdk;
 public sealed partial class Activity
 {
     /// <summary>
-    /// Lets <see cref="Campaign.ForEachLine"/> or <c>ForEachFile</c> complete with the results of those items that
-    /// succeeded. An activity that reads its whole output finds the others in the variable <c>SWARM_MISSING</c>.
+    /// Lets <see cref="Campaign.ForEachLine"/>, <c>ForEachFile</c> or the map of a function complete with the results
+    /// of those items that succeeded. An activity that reads its whole output finds the others in the variable
+    /// <c>SWARM_MISSING</c>.
     /// </summary>
     public Activity Survivors()
     {
-        _draft.Items = _draft.Items with { GathersSurvivors = true };
+        if (_draft.Call is { } call)
+        {
+            call.KeepSurvivors();
+        }
+        else
+        {
+            _draft.Items = _draft.Items with { GathersSurvivors = true };
+        }
+
         return this;
     }
 

@@ -59,6 +59,12 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.Repeatable"/>
     public Future<T> Repeatable() => Configure(activity => activity.Repeatable());
 
+    /// <summary>
+    /// Lets a map complete with the results of those calls that succeeded, in the order of their items. The campaign
+    /// still ends as failed if a call fails.
+    /// </summary>
+    public Future<T> Survivors() => Configure(activity => activity.Survivors());
+
     /// <summary>Applies any other setting, as in <c>.Configure(a => a.Secret("token"))</c>.</summary>
     public Future<T> Configure(Action<Activity> settings)
     {

@@ -71,4 +71,19 @@ public sealed partial class StepBuilder
     [OverloadResolutionPriority(2)]
     public Activity Call<T1, T2>(Func<T1, T2, Task> function, Future<T1> first, Future<T2> second) =>
         AddCall(function, first, second);
+
+    /// <summary>Calls a function without a result for each item, in parallel.</summary>
+    /// <returns>An activity that completes after all calls. Its settings apply to each call.</returns>
+    public Activity Map<T>(IEnumerable<T> items, Action<T> function) => AddOver(CallMode.Map, function, items);
+
+    /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
+    public Activity Map<T>(IEnumerable<T> items, Func<T, Task> function) => AddOver(CallMode.Map, function, items);
+
+    /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
+    public Activity Map<T>(IFuture<IEnumerable<T>> items, Action<T> function) =>
+        AddOver(CallMode.Map, function, items.Untyped);
+
+    /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
+    public Activity Map<T>(IFuture<IEnumerable<T>> items, Func<T, Task> function) =>
+        AddOver(CallMode.Map, function, items.Untyped);
 }

@@ -60,8 +60,8 @@ internal static class BlockFreezer
             problems.Add(new CampaignProblem(
                 draft.Name,
                 "it has no items that could survive",
-                "call Survivors() on a ForEachLine, a ForEachFile or a list of activities, or read its output with "
-                + ".IfCompleted()"));
+                "call Survivors() on a ForEachLine, a ForEachFile, a function's Map or a list of activities, or read "
+                + "its output with .IfCompleted()"));
         }
     }
 

@@ -12,13 +12,15 @@ internal sealed class CallDraft
     private readonly Delegate _function;
     private readonly Type[] _parameters;
     private readonly FileVersions _files = new();
+    private CallItems? _items;
+    private Future? _list;
 
     internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
     {
         (_scope, Mode, _function, FunctionType) = (scope, mode, function, functionType);
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
-        ResultType = ValueContracts.ResultOf(signature, mode == CallMode.Call);
+        ResultType = ValueContracts.ResultOf(signature, mode is CallMode.Call or CallMode.Map);
         Function = Describe();
         Try(
             "its result: ",
@@ -46,10 +48,19 @@ internal sealed class CallDraft
     internal List<Argument> Arguments { get; } = [];
 
     /// <summary>Its items; null for a single call, and if they are those of <see cref="List"/>.</summary>
-    internal CallItems? Items { get; private set; }
+    internal CallItems? Items => _list is null || FollowsMap(_list.Call) ? _items : null;
 
     /// <summary>The list whose length is known only when it has been computed; null for none.</summary>
-    internal Future? List { get; private set; }
+    internal Future? List => Items is null ? _list : null;
+
+    /// <summary>Whether its map completes with the results of the calls that succeeded.</summary>
+    internal bool KeepsSurvivors { get; private set; }
+
+    /// <summary>Whether the failure of one of its calls must leave the others their results.</summary>
+    internal bool FailsSingly { get; private set; }
+
+    /// <summary>Whether it is a map whose value is that of its join, which alone knows its activities.</summary>
+    internal bool IsReadFromJoin => Mode == CallMode.Map && (KeepsSurvivors || Items is null);
 
     internal bool WritesFiles => Function.Outputs.Count > 0 || Items is CallItems.Given { WritesFiles: true };
 
@@ -79,14 +90,13 @@ internal sealed class CallDraft
     /// <param name="items">A future, or a sequence of values or futures.</param>
     internal CallDraft WithItems(object items)
     {
-        Items = new CallItems.Given(ItemType, []);
-        Try("its items: ", () => Items = items switch
+        _items = new CallItems.Given(ItemType, []);
+        Try("its items: ", () => (_items, _list) = items switch
         {
-            Future future => new Argument(_scope).CallOf(future) is { Mode: CallMode.Map, Items: not null }
-                ? new CallItems.Mapped(future.Activity.Draft) : null,
-            _ => new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]),
+            Future future => (new Argument(_scope).CallOf(future).Mode == CallMode.Map
+                ? new CallItems.Mapped(future.Activity.Draft) : (CallItems?)null, (Future?)future),
+            _ => (new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]), null),
         });
-        List = Items is null ? (Future)items : null;
         Function.Aliases = null;
         if (Problems.Count == 0 && items is Future list && Function.Futures.Contains(list)
             && ValueContracts.MayHaveIdentity(ItemType))
@@ -106,6 +116,16 @@ internal sealed class CallDraft
         }
 
         return this;
+    }
+
+    /// <summary>An item is also lost with its call in an earlier map, so those calls fail singly too.</summary>
+    internal void KeepSurvivors()
+    {
+        KeepsSurvivors = true;
+        for (CallDraft? map = this; map is not null; map = map.Items is null ? null : map._list?.Call)
+        {
+            map.FailsSingly = true;
+        }
     }
 
     /// <summary>Declares the value and the files that one of its activities writes.</summary>
@@ -134,6 +154,10 @@ internal sealed class CallDraft
         FutureList list => Source.OfEach(list.Futures.Select(argument.AddFuture)),
         _ => argument.SourceOf(value, type),
     };
+
+    // The number of a map's survivors is known only later, so they are a computed list unless this can skip items too.
+    private bool FollowsMap(CallDraft map) =>
+        map is { Mode: CallMode.Map, Items: not null } && (!map.KeepsSurvivors || KeepsSurvivors);
 
     private Argument ItemOf(object? value)
     {

@@ -32,7 +32,7 @@ internal sealed class CallExpander
     {
         HashSet<string> unused =
         [
-            .. campaign.Activities.Where(one => one.Draft.Call is { Mode: CallMode.Map, List: null })
+            .. campaign.Activities.Where(one => one.Draft.Call is { Mode: CallMode.Map, IsReadFromJoin: false })
                 .Select(one => one.Name),
         ];
         unused.ExceptWith(unused.Count == 0 ? [] : all.SelectMany(spec => spec.Dependencies()));
@@ -71,6 +71,11 @@ internal sealed class CallExpander
             yield return ("a map or a reduction cannot be or have a hook", "use a Call, or a hook of the campaign");
         }
 
+        if (_call is { Mode: not CallMode.Map, KeepsSurvivors: true })
+        {
+            yield return ("it has no items that could survive", "call Survivors() on a map, such as one that it reads");
+        }
+
         if (_call.Mode != CallMode.Call && _whole.Draft.WorkingDirectory is not null)
         {
             yield return ("its calls cannot share a working directory, which each leaves empty", "remove WorksIn");
@@ -95,12 +100,26 @@ internal sealed class CallExpander
             Argument range = items.Range(Scope, start, count);
             Argument[] arguments = isShared ? [range, Reading(Scope, _ => Source.OfJson(start + 1, []))] : [range];
             Activity part = Write(Copy(Scope, name), CallMode.Map, arguments, items.Type);
-            join.Reads(part.Output.As($"{index + 1}".PadLeft(width, '0')));
+            Gather(join, part, $"{index + 1}".PadLeft(width, '0'));
             yield return part;
         }
 
-        yield return join.WritesMatching("*");
+        // As in a block, the failure of what all calls need skips the map, and does not leave it empty.
+        yield return join.WritesMatching("*").After(!_call.KeepsSurvivors ? [] : [.. NeededByAll()]);
     }
+
+    private void Gather(Activity join, Activity part, string folder)
+    {
+        Input results = part.Output.As(folder);
+        _ = part.Draft is { Outputs: [], OptionalOutputs: [], OutputPatterns: [], Saved: [] }
+            and { StandardOutput: null, StandardError: null, OutputDirectory: null }
+            ? join.After(part) : join.Reads(_call.KeepsSurvivors ? results.IfCompleted() : results);
+    }
+
+    private IEnumerable<Activity> NeededByAll() => _call.Function.Inputs
+        .Concat(_whole.Draft.Inputs.Select(one => one.Input)).Where(input => !input.IsIfCompleted)
+        .Select(input => Campaign.Read(input) is DataRef.Output output ? Scope.Find(output.Activity) : null)
+        .OfType<Activity>().Concat(_whole.Draft.After);
 
     private IEnumerable<Activity> Reduce(CallItems items)
     {
@@ -142,17 +161,14 @@ internal sealed class CallExpander
         Activity split = Split(mode == CallMode.ReducePart ? 0
             : Batches.AreSingle(_whole.Draft) ? CampaignGraph.MaxActivities : Batches.MaxActivities);
         Output parts = split.Output[ValueFiles.Parts];
-        return
-        [
-            split,
-            Scope.ForEachPart(name, parts, (body, item) =>
-            {
-                Argument items = Reading(body, one => one.ReadResult(
-                    item.Content, parts[$"{item.Stem}/{ValueFiles.Attachments}"], split.Name, _call.ItemType));
-                Activity part = Copy(body, Scope.Find(PartName) is null ? PartName : $"{name}.{PartName}");
-                return Write(part, mode, [items], _call.ItemType).Draft;
-            }),
-        ];
+        Activity block = Scope.ForEachPart(name, parts, (body, item) =>
+        {
+            Argument items = Reading(body, one => one.ReadResult(
+                item.Content, parts[$"{item.Stem}/{ValueFiles.Attachments}"], split.Name, _call.ItemType));
+            Activity part = Copy(body, Scope.Find(PartName) is null ? PartName : $"{name}.{PartName}");
+            return Write(part, mode, [items], _call.ItemType).Draft;
+        });
+        return [split, _call.KeepsSurvivors ? block.Survivors() : block];
     }
 
     // With no maximum, it makes as many parts as each has items.
@@ -208,6 +224,12 @@ internal sealed class CallExpander
         if (_call.Mode == CallMode.Map)
         {
             _call.DeclareOutputs(activity, [function, .. arguments]);
+        }
+
+        // Only an input can be optional, so the join needs an output to read, even one that is never written.
+        if (_call.KeepsSurvivors && _call.ResultType == typeof(void))
+        {
+            activity.MayWrite($"./{ValueFiles.Value}");
         }
 
         if ((_call.HasAttachments || _call.ResultType == typeof(void)) && KeepsOnlyValue(activity.Draft))

@@ -93,7 +93,7 @@ internal sealed partial class CallRun
         }
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
-        Type result = ValueContracts.ResultOf(invoke, mode == CallMode.Call);
+        Type result = ValueContracts.ResultOf(invoke, mode is CallMode.Call or CallMode.Map);
         _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
@@ -166,10 +166,20 @@ internal sealed partial class CallRun
 
     private void CallForItems(CallMode mode, MethodInfo invoke, SharedFunction function, IEnumerable<object?> items)
     {
-        (CallFolder folder, Type result) = (_folder!, ValueContracts.ResultOf(invoke, mayHaveNone: false));
+        (CallFolder folder, Type result) = (_folder!, ValueContracts.ResultOf(invoke, mode == CallMode.Map));
         if (mode == CallMode.Map)
         {
-            _writer.WriteList(items.Select(MapOne), result);
+            if (result == typeof(void))
+            {
+                foreach (object? item in items)
+                {
+                    MapOne(item);
+                }
+            }
+            else
+            {
+                _writer.WriteList(items.Select(MapOne), result);
+            }
 
             // A call that has its own activity may have written outputs, and its leftovers need no folder.
             if (LastItem > 1)

@@ -23,10 +23,10 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
                     : "It is in the body of a block; read the block's output in a function."));
         }
 
-        string[] names = call is { Mode: CallMode.Map, Items: not null }
+        bool isJoin = call.IsReadFromJoin;
+        string[] names = call.Mode == CallMode.Map && !isJoin
             ? [.. Batches.Of(activity.Draft).Select(batch => batch.Name)] : [activity.Name];
         FutureReader reader = new(run, typeof(T), call.HasAttachments, names);
-        bool isJoin = call is { Mode: CallMode.Map, Items: null };
         object?[][] values = new object?[names.Length][];
         await Parallel.ForAsync(
             0,
