@@ -17,4 +17,7 @@ internal enum CallMode
 
     /// <summary>Divides a list into parts, and has no function.</summary>
     Split,
+
+    /// <summary>Joins some lists into one, and has no function.</summary>
+    Merge,
 }

@@ -16,6 +16,9 @@ public sealed partial class Campaign
     /// <summary>Its latest dispatch, in which its futures are awaited; null before the first.</summary>
     internal CampaignRun? LatestRun { get; private set; }
 
+    /// <summary>How many activities the calls of one of its maps may share; see <see cref="MapWidth"/>.</summary>
+    internal int MapActivities { get; set; } = Batches.MaxActivities;
+
     /// <summary>Adds the activity that stands for a call, a map or a reduction.</summary>
     internal Activity AddCall(string name, CallDraft call)
     {

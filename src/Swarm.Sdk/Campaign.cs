@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk;
@@ -238,7 +239,7 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
-        FrozenCampaign frozen = await FreezeAsync(cancellationToken).ConfigureAwait(false);
+        FrozenCampaign frozen = await FreezeAsync(null, cancellationToken).ConfigureAwait(false);
         await CampaignNotice.PlanAndExitAsync(frozen, cancellationToken).ConfigureAwait(false);
         SwarmClient client = SwarmClient.Connect();
         IReadOnlyList<string>? warnings = null;
@@ -276,11 +277,14 @@ public sealed partial class Campaign
 
     /// <summary>Checks the campaign and reads its files, without sending anything.</summary>
     internal Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken) =>
-        FreezeAsync(null, cancellationToken);
+        new CampaignFreezer(this, null).FreezeAsync(cancellationToken);
 
-    /// <summary>The same with the client that finds the outputs of earlier campaigns; null for the default.</summary>
-    internal Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken) =>
-        new CampaignFreezer(this, client).FreezeAsync(cancellationToken);
+    /// <summary>The same for the swarm of a client, or with null for the default one.</summary>
+    internal async Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken)
+    {
+        MapActivities = await MapWidth.ChooseAsync(this, client, cancellationToken).ConfigureAwait(false);
+        return await new CampaignFreezer(this, client).FreezeAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>The frozen campaign with the id of the one that it resumes, if it is to resume one.</summary>
     internal static Task<FrozenCampaign> WithResumeAsync(

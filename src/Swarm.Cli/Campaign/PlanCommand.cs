@@ -80,6 +80,7 @@ internal static class PlanCommand
             CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents) with
             {
                 NoReuse = options.NoReuse,
+                Resume = options.Resume,
                 Results = options.Results,
                 ReadsInPlace = true,
             };

@@ -1,3 +1,4 @@
+using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Authoring;
@@ -19,6 +20,10 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
 
     /// <summary>Whether result reuse is disabled, even for repeatable activities.</summary>
     internal static bool IsFresh => Environment.GetEnvironmentVariable(FreshVariable) is { Length: > 0 };
+
+    /// <summary>The id that the command line or the program has given a campaign; null for none.</summary>
+    internal static string? FixedIdOf(Campaign campaign) =>
+        Environment.GetEnvironmentVariable(IdVariable) is { Length: > 0 } given ? given : campaign.Id;
 
     /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     /// <exception cref="SwarmException">A file cannot be read, or the campaign exceeds a limit.</exception>
@@ -81,7 +86,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
 
     private CampaignId ReadId()
     {
-        string? text = Environment.GetEnvironmentVariable(IdVariable) is { Length: > 0 } given ? given : campaign.Id;
+        string? text = FixedIdOf(campaign);
         try
         {
             return text is null ? CampaignId.New() : CampaignId.Parse(text);
@@ -164,6 +169,17 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             activities,
             files,
             (what, remedy) => _problems.Add(new CampaignProblem(null, what, remedy)));
+        if (campaign.MapActivities > Batches.MaxActivities)
+        {
+            settings = settings with
+            {
+                Metadata = new Dictionary<string, string>(settings.Metadata, StringComparer.Ordinal)
+                {
+                    [MapWidth.Key] = $"{campaign.MapActivities}",
+                },
+            };
+        }
+
         ProblemList limits = MetadataLimits.Check(settings, activities.SelectMany(one => one.WithBodies()));
         _problems.AddRange(limits.Kept);
         try

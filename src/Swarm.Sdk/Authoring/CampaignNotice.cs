@@ -45,6 +45,10 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     private const int MaxLineBytes = 64 * 1024;
     private const int MaxWarnings = 20;
 
+    /// <summary>Whether the campaign is only checked, by a command that uses no agent.</summary>
+    internal static bool IsPlanWithoutAgent => Environment.GetEnvironmentVariable(ModeVariable) == PlanMode
+        && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(AgentLocator.AgentVariable));
+
     /// <summary>In plan mode, sends the campaign to the parent process and exits with 0.</summary>
     internal static async Task PlanAndExitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {

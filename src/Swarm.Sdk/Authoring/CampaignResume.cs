@@ -27,18 +27,8 @@ internal static class CampaignResume
         FrozenCampaign frozen, string selector, SwarmClient client, CancellationToken cancellationToken)
     {
         CampaignGraph graph = frozen.Graph;
-        IReadOnlyList<CampaignSummary> own = await client.OwnCampaignsAsync(
-            selector == Last ? graph.Name : selector, cancellationToken).ConfigureAwait(false);
-
-        // A repeated dispatch with a fixed id must produce the bytes of the first one.
-        CampaignSummary? same = own.FirstOrDefault(campaign => campaign.Id == graph.Id.Text);
-        CampaignSummary? here = selector == Last && same is null
-            ? own.FirstOrDefault(campaign => DispatchRecord.IsOfThisFolder(campaign.Id))
-                ?? own.FirstOrDefault(campaign => HasMovedTo(".", DispatchRecord.Read(campaign.Id)))
-            : null;
-        CampaignSummary? earlier = same ?? here ?? (own.Count > 0 ? own[0]
-            : selector == Last ? null
-            : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
+        CampaignSummary? earlier =
+            await FindAsync(graph.Name, graph.Id.Text, selector, client, cancellationToken).ConfigureAwait(false);
         if (earlier is null)
         {
             string none =
@@ -67,6 +57,25 @@ internal static class CampaignResume
             Bytes = CampaignBytes.Encode(graph),
             Warnings = [.. frozen.Warnings, .. unfinished],
         };
+    }
+
+    /// <summary>The campaign that a selector means, or the one with the new campaign's id; null for none.</summary>
+    /// <exception cref="SwarmException">The campaign that was named does not exist.</exception>
+    internal static async Task<CampaignSummary?> FindAsync(
+        string name, string? id, string selector, SwarmClient client, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<CampaignSummary> own = await client.OwnCampaignsAsync(
+            selector == Last ? name : selector, cancellationToken).ConfigureAwait(false);
+
+        // A repeated dispatch with a fixed id must produce the bytes of the first one.
+        CampaignSummary? same = own.FirstOrDefault(campaign => campaign.Id == id);
+        CampaignSummary? here = selector == Last && same is null
+            ? own.FirstOrDefault(campaign => DispatchRecord.IsOfThisFolder(campaign.Id))
+                ?? own.FirstOrDefault(campaign => HasMovedTo(".", DispatchRecord.Read(campaign.Id)))
+            : null;
+        return same ?? here ?? (own.Count > 0 ? own[0]
+            : selector == Last ? null
+            : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Whether the folder of a run is gone, and another one has the inputs that were in it.</summary>

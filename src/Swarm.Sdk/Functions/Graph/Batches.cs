@@ -5,7 +5,7 @@ namespace Swarm.Sdk.Functions.Graph;
 /// <summary>Decides how many items an activity of a map or a reduction gets.</summary>
 internal static class Batches
 {
-    /// <summary>The most activities of a map whose calls may share them.</summary>
+    /// <summary>The most activities that hold the results of a map whose calls may share them.</summary>
     internal const int MaxActivities = 256;
 
     /// <summary>How many results an activity of a reduction reads.</summary>

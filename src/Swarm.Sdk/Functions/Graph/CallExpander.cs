@@ -92,20 +92,55 @@ internal sealed class CallExpander
     {
         Activity join = new(Scope, new ActivityDraft(_whole.Name, Expansion.Plugin) { Arguments = [Expansion.Gather] });
         int width = Math.Max(5, $"{items.Count}".Length);
-
-        // The number of an activity's first item names the folders of its calls' leftovers.
-        bool isShared = Batches.SizeOf(_whole.Draft) > 1;
+        int callsEach = Batches.AreSingle(_whole.Draft) ? 1 : Batches.SizeOf(items.Count, Scope.Root.MapActivities);
         foreach ((int index, (string name, int start, int count)) in Batches.Of(_whole.Draft).Index())
         {
-            Argument range = items.Range(Scope, start, count);
-            Argument[] arguments = isShared ? [range, Reading(Scope, _ => Source.OfJson(start + 1, []))] : [range];
-            Activity part = Write(Copy(Scope, name), CallMode.Map, arguments, items.Type);
-            Gather(join, part, $"{index + 1}".PadLeft(width, '0'));
-            yield return part;
+            Activity[] batch = count <= callsEach ? [MapRange(name, items, start, count)]
+                : Divide(name, items, start, count, callsEach);
+            Gather(join, batch[^1], $"{index + 1}".PadLeft(width, '0'));
+            foreach (Activity part in batch)
+            {
+                yield return part;
+            }
         }
 
         // As in a block, the failure of what all calls need skips the map, and does not leave it empty.
         yield return join.WritesMatching("*").After(!_call.KeepsSurvivors ? [] : [.. NeededByAll()]);
+    }
+
+    // The number of an activity's first item names the folders of its calls' leftovers.
+    private Activity MapRange(string name, CallItems items, int start, int count)
+    {
+        Argument range = items.Range(Scope, start, count);
+        Argument[] arguments = Batches.SizeOf(_whole.Draft) == 1 ? [range]
+            : [range, Reading(Scope, _ => Source.OfJson(start + 1, []))];
+        return Write(Copy(Scope, name), CallMode.Map, arguments, items.Type);
+    }
+
+    // The last activity has the name and the result that the batch has on a small swarm.
+    private Activity[] Divide(string name, CallItems items, int start, int count, int callsEach)
+    {
+        Activity[] pieces =
+        [
+            .. Enumerable.Range(start, count).Chunk(callsEach)
+                .Select((piece, i) => MapRange($"{name}.{i + 1}", items, piece[0], piece.Length)),
+        ];
+        ActivityDraft whole = _whole.Draft;
+        if (_call.ResultType == typeof(void))
+        {
+            ActivityDraft end = new(name, "noop") { Step = whole.Step };
+            return [.. pieces, new Activity(Scope, end).After(pieces)];
+        }
+
+        Argument lists = Reading(Scope, one => one.Fit(Source.OfRange(
+            pieces.Select(piece => one.ReadResult(piece.Name, _call.ResultType)), 0, count)));
+        Activity merge = WithoutFunction(name, CallMode.Merge, _call.ValueType, _call.ResultType, lists);
+        (merge.Draft.Place, merge.Draft.Copies, merge.Draft.Priority) = (whole.Place, whole.Copies, whole.Priority);
+        (merge.Draft.Step, merge.Draft.Saved) = (whole.Step, whole.Saved);
+        (merge.Draft.Metadata, merge.Draft.IsIntermediate) = (whole.Metadata, whole.IsIntermediate);
+        Array.ForEach(pieces, piece => piece.Draft.Saved = []);
+        _call.DeclareOutputs(merge, []);
+        return [.. pieces, merge];
     }
 
     private void Gather(Activity join, Activity part, string folder)
@@ -159,7 +194,7 @@ internal sealed class CallExpander
     private Activity[] ForEachPart(string name, CallMode mode)
     {
         Activity split = Split(mode == CallMode.ReducePart ? 0
-            : Batches.AreSingle(_whole.Draft) ? CampaignGraph.MaxActivities : Batches.MaxActivities);
+            : Batches.AreSingle(_whole.Draft) ? CampaignGraph.MaxActivities : Scope.Root.MapActivities);
         Output parts = split.Output[ValueFiles.Parts];
         Activity block = Scope.ForEachPart(name, parts, (body, item) =>
         {
@@ -172,24 +207,29 @@ internal sealed class CallExpander
     }
 
     // With no maximum, it makes as many parts as each has items.
-    private Activity Split(int maxParts)
+    private Activity Split(int maxParts) => WithoutFunction(
+            $"{_whole.Name}.split", CallMode.Split, _call.List!.Call.ValueType, _call.ItemType,
+            Reading(Scope, one => one.AddFuture(_call.List)), maxParts)
+        .Writes($"./{ValueFiles.Parts}");
+
+    private Activity WithoutFunction(
+        string name, CallMode mode, Type list, Type item, Argument items, int? parts = null)
     {
-        Activity split = new(Scope, new ActivityDraft($"{_whole.Name}.split", FunctionCalls.Plugin)
+        Activity activity = new(Scope, new ActivityDraft(name, FunctionCalls.Plugin)
         {
-            Arguments = [FunctionCalls.Program, "split"],
+            Arguments = [FunctionCalls.Program, $"{mode}".ToLowerInvariant()],
             StaysAtSite = _whole.Draft.StaysAtSite,
             IsRepeatable = _whole.Draft.IsRepeatable,
         });
         Argument types = new(Scope);
-        JsonObject call = new()
+        JsonObject call = new() { ["mode"] = $"{mode}", ["type"] = types.NameOf(list), ["item"] = types.NameOf(item) };
+        if (parts is not null)
         {
-            ["mode"] = nameof(CallMode.Split),
-            ["type"] = types.NameOf(_call.List!.Call.ValueType),
-            ["item"] = types.NameOf(_call.ItemType),
-            ["parts"] = maxParts,
-        };
-        _writer.Write(split, call, types, [Reading(Scope, one => one.AddFuture(_call.List))], _call.ItemType);
-        return split.Writes($"./{ValueFiles.Parts}");
+            call["parts"] = parts;
+        }
+
+        _writer.Write(activity, call, types, [items], item);
+        return activity;
     }
 
     private static Argument Reading(Campaign scope, Func<Argument, JsonNode> read)

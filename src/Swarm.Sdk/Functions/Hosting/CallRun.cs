@@ -92,6 +92,12 @@ internal sealed partial class CallRun
             return;
         }
 
+        if (mode == CallMode.Merge)
+        {
+            _writer.WriteList(Source.ItemsOf(arguments[0], item!, _reader), item!);
+            return;
+        }
+
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
         Type result = ValueContracts.ResultOf(invoke, mode is CallMode.Call or CallMode.Map);
         _code.Statics.Begin(call);

@@ -1,10 +1,11 @@
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Functions.Graph;
 using Xunit;
 
 namespace Swarm.UnitTests.Sdk.Functions;
 
-/// <summary>The activities of maps without a result and with survivors. An optional input has a '?'.</summary>
+/// <summary>The activities of maps: without a result, with survivors, and wide. '?' marks an optional input.</summary>
 public sealed class MapShapeTests
 {
     private static readonly Func<double, double> s_root = Math.Sqrt;
@@ -66,6 +67,31 @@ public sealed class MapShapeTests
 
         Assert.Equal(["call", "max"], refusal.Problems.Select(problem => problem.Activity));
     }
+
+    [Fact]
+    public async Task A_large_swarm_divides_the_batches_and_keeps_their_names()
+    {
+        _ = _campaign.Step("max").Reduce(_campaign.Step("a").Map(Numbers(1001), s_root), s_max);
+        string[] small = await DescribeAsync();
+
+        _campaign.MapActivities = MapWidth.For(300);
+        string[] large = await DescribeAsync();
+
+        Assert.Equal(["a-1-to-4.1:", "a-1-to-4.2:", "a-1-to-4:a-1-to-4.1,a-1-to-4.2"], large[..3]);
+        Assert.Equal(501, large.Count(one => one.EndsWith(':')));
+        Assert.Subset(large.Select(NameOf).ToHashSet(), small.Select(NameOf).ToHashSet());
+        Assert.Equal("512", (await _campaign.FreezeAsync(default)).Graph.Settings.Metadata[MapWidth.Key]);
+
+        static string NameOf(string line) => line.Split(':')[0];
+    }
+
+    [Theory]
+    [InlineData(0, 256)]
+    [InlineData(256, 256)]
+    [InlineData(257, 512)]
+    [InlineData(long.MaxValue, 65_536)]
+    public void A_map_may_have_an_activity_for_each_core(long cores, int width) =>
+        Assert.Equal(width, MapWidth.For(cores));
 
     private static IEnumerable<double> Numbers(int count) => Enumerable.Range(1, count).Select(i => (double)i);
 

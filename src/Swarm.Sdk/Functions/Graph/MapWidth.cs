@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Numerics;
+using Swarm.Protocol.V1;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Sdk.Functions.Graph;
+
+/// <summary>
+/// Chooses how many activities the calls of a large map may share: enough for the swarm's cores. A campaign records a
+/// number above <see cref="Batches.MaxActivities"/>, and one that repeats or resumes it takes the same.
+/// </summary>
+internal static class MapWidth
+{
+    /// <summary>The key in the campaign's metadata.</summary>
+    internal const string Key = "map-activities";
+
+    private const int Max = 1 << 16;
+
+    /// <summary>The width for a number of cores: a power of two, so that it seldom changes.</summary>
+    internal static int For(long cores) =>
+        (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(cores, Batches.MaxActivities, Max));
+
+    /// <summary>Asks the swarm, unless no map of the campaign can have enough items.</summary>
+    /// <param name="campaign">The campaign.</param>
+    /// <param name="given">The client of the dispatch; null for the default.</param>
+    /// <param name="cancellationToken">Stops asking.</param>
+    internal static async Task<int> ChooseAsync(
+        Campaign campaign, SwarmClient? given, CancellationToken cancellationToken)
+    {
+        if ((given is null && CampaignNotice.IsPlanWithoutAgent) || !ProfileBinder.WithBodies(campaign).Any(
+            one => one.Draft.Call is { Mode: CallMode.Map, Items: null or { Count: > Batches.MaxActivities } }))
+        {
+            return Batches.MaxActivities;
+        }
+
+        try
+        {
+            using SwarmClient? own = given is null ? SwarmClient.Connect(AgentLocator.Default.Locate(null)) : null;
+            SwarmClient client = given ?? own!;
+            return For(await FindEarlierAsync(campaign, client, cancellationToken).ConfigureAwait(false) is { } earlier
+                ? await ReadRecordedAsync(earlier.Id, client, cancellationToken).ConfigureAwait(false)
+                : await CountCoresAsync(client, cancellationToken).ConfigureAwait(false));
+        }
+        catch (SwarmException)
+        {
+            // The campaign's own problems come first, and then the dispatch reports this one.
+            return Batches.MaxActivities;
+        }
+    }
+
+    private static async Task<Views.CampaignSummary?> FindEarlierAsync(
+        Campaign campaign, SwarmClient client, CancellationToken cancellationToken)
+    {
+        string? id = CampaignFreezer.FixedIdOf(campaign);
+        string? resumes = CampaignFreezer.IsFresh ? null : CampaignResume.Requested ?? campaign.Resumes
+            ?? (campaign.Launch.Pipeline.Rerun.Count > 0 ? CampaignResume.Last : null);
+        return resumes is not null
+            ? await CampaignResume.FindAsync(campaign.Name, id, resumes, client, cancellationToken)
+                .ConfigureAwait(false)
+            : id is null ? null
+            : (await client.OwnCampaignsAsync(campaign.Name, cancellationToken).ConfigureAwait(false))
+                .FirstOrDefault(one => one.Id == id);
+    }
+
+    private static async Task<long> ReadRecordedAsync(
+        string campaign, SwarmClient client, CancellationToken cancellationToken)
+    {
+        ProvenanceCampaign? record = await client
+            .StreamAsync(
+                (c, r, o) => c.ReadProvenance(r, o), new ProvenanceRequest { Campaign = campaign }, cancellationToken)
+            .SelectMany(page => page.Records).Select(one => one.Campaign).FirstOrDefaultAsync(cancellationToken)
+            .ConfigureAwait(false);
+        return long.TryParse(record?.Metadata.GetValueOrDefault(Key), CultureInfo.InvariantCulture, out long width)
+            ? width : 0;
+    }
+
+    // A group of workers counts with the size to which it may grow. Only the agent of a group knows that.
+    private static async Task<long> CountCoresAsync(SwarmClient client, CancellationToken cancellationToken)
+    {
+        Views.AgentRoster members = await client.AgentsAsync(false, cancellationToken).ConfigureAwait(false);
+        ListWorkersReply workers = await client.Connection
+            .CallAsync((c, r, o) => c.ListWorkersAsync(r, o), new ListWorkersRequest(), cancellationToken)
+            .ConfigureAwait(false);
+        return (long)members.Agents.Sum(one => one.Offered.Cores) + workers.Groups.Sum(group => Math.Max(
+            group.MilliCores / 1000, group.Settings is { } may ? (long)may.Cores * may.Nodes * may.Max : 0));
+    }
+}
