@@ -49,14 +49,20 @@ public sealed partial class StepBuilder
         IEnumerable<string> words =
             _keys.Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
         string name = string.Join('-', words.Prepend(_step));
-        ActivityDraft? other = _campaign.Find(name)?.Draft;
+        Activity? other = _campaign.Find(name);
+        if (other?.Campaign == _campaign && other.Draft.Keys?.SequenceEqual(_keys) == true)
+        {
+            other.Draft.Repeats++;
+        }
+
         Activity activity = create(name).InStep(_step);
         activity.Draft.Keys = _keys;
-        activity.Draft.Problems = [.. activity.Draft.Problems, .. ProblemsOfKeys(other)];
+        activity.Draft.Problems = [.. activity.Draft.Problems, .. ProblemsOfKeys(other?.Draft)];
         return activity;
     }
 
-    private static string Describe(string? step, IEnumerable<string> keys) =>
+    /// <summary>A step as its author has written it.</summary>
+    internal static string Describe(string? step, IEnumerable<string> keys) =>
         $"Step({string.Join(", ", keys.Prepend(step ?? "").Select(word => $"\"{Printable.Of(word, 60)}\""))})";
 
     private IEnumerable<(string What, string Remedy)> ProblemsOfKeys(ActivityDraft? namesake)

@@ -29,14 +29,18 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
             var tried = c.Step("try").Map([1], async n => await Task.Delay(n)).Survivors();
             var notes = c.Step("notes").Call(() => Directory.GetFiles("{{notes}}").Length)
                 .Configure(a => a.After(noted, tried));
+            var nested = c.Step("nested").Call(() => Nest.Add());
             await c.DispatchAsync();
             Console.WriteLine($"= {string.Join(',', await parts)} {await count} {string.Join(',', await twice)}");
             Console.WriteLine($"= {await sum} {(await later).Single()} {(await none).Length} {await zero}");
             Console.WriteLine($"= {await notes}");
+            await nested;
+            static class Nest { public static int Add() => new Swarm.Sdk.Campaign("n").Step("n").Call(Add).Value; }
             """);
 
         Assert.Equal(["= 3,2 2 6,4", "= 5 3 0 0", "= 2"], LinesOf(result));
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("3 failed", result.Output);
+        Assert.Contains("4 failed", result.Output);
+        Assert.Contains("a function cannot add steps", result.Error);
     }
 }

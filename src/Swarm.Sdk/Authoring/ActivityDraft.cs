@@ -106,6 +106,9 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>The keys in its name, as its author gave them; null without a step's script.</summary>
     internal IReadOnlyList<string>? Keys { get; set; }
 
+    /// <summary>How often its step was added again with the same keys.</summary>
+    internal int Repeats { get; set; }
+
     internal IReadOnlyList<SavedDraft> Saved { get; set; } = [];
 
     /// <summary>Its outputs that are a <see cref="StepFile"/>, by name; null until it has one.</summary>

@@ -5,9 +5,15 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Converts the drafts of a campaign or a body to specs. A block becomes a generator and its join.</summary>
 internal static class BlockFreezer
 {
+    /// <exception cref="CampaignInvalidException">
+    /// A step is repeated. Each repetition would cause further problems, which bury that one.
+    /// </exception>
     internal static ActivitySpec[] FreezeAll(
         Campaign campaign, List<CampaignProblem> problems, List<string> warnings) =>
-        CallExpander.WithoutUnusedJoins(campaign, FreezeAll(campaign, problems, new CallWriter(problems, warnings)));
+        RepeatedSteps.In(campaign).ToArray() is [_, ..] repeated
+            ? throw new CampaignInvalidException([.. problems, .. repeated])
+            : CallExpander.WithoutUnusedJoins(
+                campaign, FreezeAll(campaign, problems, new CallWriter(problems, warnings)));
 
     private static ActivitySpec[] FreezeAll(Campaign scope, List<CampaignProblem> problems, CallWriter calls)
     {

@@ -17,6 +17,7 @@ internal sealed class CallDraft
 
     internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
     {
+        NestedSteps.RefuseInFunctionHost();
         (_scope, Mode, _function, FunctionType) = (scope, mode, function, functionType);
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
@@ -170,7 +171,11 @@ internal sealed class CallDraft
     private Argument Describe()
     {
         Argument function = new(_scope) { Files = _files, Aliases = new() };
-        Try("", () => function.Source = function.Fit(function.SourceOf(_function, FunctionType)));
+        Try("", () =>
+        {
+            NestedSteps.Refuse(_function.Method);
+            function.Source = function.Fit(function.SourceOf(_function, FunctionType));
+        });
         return function;
     }
 

@@ -17,6 +17,7 @@ internal static class CallServer
     /// <summary>Runs the process, and ends it whichever threads a function has left.</summary>
     internal static int Run(string[] args)
     {
+        Graph.NestedSteps.IsFunctionHost = true;
         bool isWarm = args is [FunctionCalls.Serve];
         CodeContext code = new(loadsFiles: !isWarm);
         Environment.Exit(isWarm ? Serve(code) : RunOnce(code));
