@@ -57,6 +57,9 @@ public sealed record StatusFacts
     /// <summary>Whether the attempt's agent has kept its leftovers.</summary>
     internal bool AreLeftoversKept { get; init; }
 
+    /// <summary>Whether a function has printed something, apart from the exception with which it failed.</summary>
+    internal bool HasPrinted { get; init; }
+
     /// <summary>The digest of the outputs whose destinations the attempt has claimed, and is about to fill.</summary>
     internal Digest? Claim { get; init; }
 

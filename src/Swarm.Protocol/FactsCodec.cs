@@ -26,6 +26,7 @@ internal static class FactsCodec
             LastCode = (int)facts.LastCode,
             HasSavedCheckpoint = facts.HasSavedCheckpoint,
             AreLeftoversKept = facts.AreLeftoversKept,
+            HasPrinted = facts.HasPrinted,
             Claim = facts.Claim is { } claim ? ModelCodec.Encode(claim) : null,
             CoveredWait = Encode(facts.Covered?.Wait),
         };
@@ -89,6 +90,7 @@ internal static class FactsCodec
         SuspectGroup = wire.HasSuspectGroup ? wire.SuspectGroup : null,
         LeftoverLine = wire.HasLeftoverLine ? wire.LeftoverLine : null,
         AreLeftoversKept = wire.AreLeftoversKept,
+        HasPrinted = wire.HasPrinted,
         Claim = wire.Claim?.Sha256.Length == Digest.SizeBytes ? ModelCodec.Decode(wire.Claim) : null,
         Covered = wire.HasCoveredNote ? (wire.CoveredNote, Decode(wire.CoveredWait)) : null,
     };

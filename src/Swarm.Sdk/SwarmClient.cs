@@ -636,6 +636,7 @@ public sealed class SwarmClient : IDisposable
         Skip = page?.Skip ?? 0,
         Limit = page?.Limit ?? 0,
         OnlyUnfinishedOrFailed = page?.OnlyUnfinishedOrFailed ?? false,
+        WithoutLoggedValues = page?.WithoutLoggedValues ?? false,
     };
 
     private async Task<bool> DecideAsync(

@@ -43,4 +43,37 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
         Assert.Contains("4 failed", result.Output);
         Assert.Contains("a function cannot add steps", result.Error);
     }
+
+    [RequiresTool("nats-server")]
+    public async Task A_run_shows_what_functions_print_and_ends_with_a_short_summary()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("talk");
+            string token = c.Parameter("api-token", "for the archive", "dummyabc123");
+            var slow = c.Step("slow").Call(() =>
+            {
+                Console.WriteLine("waiting");
+                return SpinWait.SpinUntil(() => File.Exists("{{swarm.Home.File("seen")}}"), -1) ? 3 : 0;
+            });
+            var fit = c.Step("fit").Call(Fit, slow, token);
+            await c.DispatchAsync();
+            Console.WriteLine($"= {await fit}");
+            static string Fit(int epochs, string login)
+            {
+                Console.Error.Write($"{epochs} epochs");
+                return $"<b>{epochs}</b>";
+            }
+            """);
+
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs"]);
+        await Until.HoldsAsync(() => run.Error.Contains("[slow] waiting") || run.HasExited, Limit, "it is followed");
+        swarm.Open("seen");
+        CommandResult result = (await run.WaitAsync(Limit)).AssertSuccess();
+
+        Assert.Equal(["[slow] waiting", "[fit] 3 epochs"], run.Error.Where(line => line.StartsWith('[')));
+        Assert.Equal(
+            ["=", "activities", "id", "state", "took"],
+            result.Output.Split('\n').Select(line => line.Split(' ')[0]).Order(StringComparer.Ordinal));
+    }
 }

@@ -12,7 +12,7 @@ internal static class CampaignExitCode
         CampaignReport report, SwarmClient client, CancellationToken cancellationToken)
     {
         bool isWhole = FailedOf(report).Length >= report.Summary.Failed;
-        ActivityPage bad = new(OnlyUnfinishedOrFailed: true);
+        ActivityPage bad = new(OnlyUnfinishedOrFailed: true) { WithoutLoggedValues = true };
         return CodeOf(
             isWhole ? report : await client.ShowCampaignAsync(report.Summary.Id, bad, cancellationToken));
     }

@@ -21,10 +21,17 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     /// <summary>Is called when following ends, before the live display is erased; null for no call.</summary>
     internal Action? OnEnd { get; init; }
 
+    /// <summary>Shows what the campaign's functions print; null for nothing.</summary>
+    internal FunctionPrints? Prints { get; init; }
+
+    /// <summary>Whether the final report needs no values of functions among its published files.</summary>
+    internal bool OmitsValues { get; init; }
+
     /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
     internal async Task<CampaignReport> FollowAsync(string campaign, long after, CancellationToken cancellationToken)
     {
-        CampaignReport begin = await client.ShowCampaignAsync(campaign, cancellationToken: cancellationToken);
+        CampaignReport begin = await client.ShowCampaignAsync(
+            campaign, new ActivityPage { WithoutLoggedValues = true }, cancellationToken);
         string id = begin.Summary.Id;
         CampaignDisplayState? board =
             context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table ? new(begin) : null;
@@ -45,7 +52,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
             await Task.WhenAll(estimates, waits);
         }
 
-        return await CampaignReports.FetchAsync(client, context, id, null, cancellationToken);
+        ActivityPage page = new() { WithoutLoggedValues = OmitsValues };
+        return await CampaignReports.FetchAsync(client, context, id, page, cancellationToken);
     }
 
     private void ShowEstimate(DateTimeOffset? end, CampaignDisplayState? board)
@@ -65,6 +73,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         RepeatedTries tries = new();
         await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
         {
+            Prints?.Observe(change);
             if (context.Form != Output.OutputForm.Table || tries.IsNews(change))
             {
                 PrintEvent(change, id);
@@ -72,6 +81,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         }
 
         OnEnd?.Invoke();
+        await (Prints?.FinishAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Prints one event: to stderr if a table follows, or as JSON to stdout.</summary>
@@ -100,6 +110,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
                     try
                     {
                         await KeepDrawingAsync(progress, live, cancellationToken);
+                        OnEnd?.Invoke();
+                        await (Prints?.FinishAsync() ?? Task.CompletedTask);
                     }
                     finally
                     {
@@ -143,6 +155,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
                 if (hasMore)
                 {
                     progress.Apply(changes.Current);
+                    Prints?.Observe(changes.Current);
                     next = changes.MoveNextAsync().AsTask();
                 }
             }

@@ -18,9 +18,16 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     private const int MaxGroups = 15;
     private const int MaxOutputs = 20;
     private const int MaxFetched = 20_000;
+    private const int MaxSearched = 1_000;
 
     /// <summary>Whether a large campaign gets a row for each step instead of each activity.</summary>
     internal bool IsSummary { get; init; }
+
+    /// <summary>
+    /// Whether the campaign's program has functions. It prints their values itself, so their files are left out, and a
+    /// campaign of only functions gets few lines.
+    /// </summary>
+    internal FunctionShare Functions { get; init; }
 
     /// <summary>Whether outputs have their SHA-256, unless there are too many to list.</summary>
     internal bool ShowsDigests { get; init; }
@@ -46,18 +53,14 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         Report overview = CampaignReports.Head(
             summary, context.Time, isWhole ? report.Activities.Count(CampaignReports.AwaitsOutage) : 0);
         await RemainingTime.AddToAsync(overview, client, summary, context.Time, cancellationToken);
-        if (!IsSummary || summary.Activities <= (context.Terminal.IsInteractive ? MaxGroups : MaxRows))
+        if (Functions == FunctionShare.All)
         {
-            overview.Table("", "", CampaignReports.Activities(report.Activities));
+            overview.Without("name", "owner", "submittedMicros", "lastChange");
         }
-        else
+
+        if (Functions != FunctionShare.All || summary.State != ActivityState.Completed)
         {
-            IReadOnlyList<ActivitySummary> all = isWhole ? report.Activities
-                : summary.Activities <= MaxFetched
-                ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken)
-                : [];
-            overview.Table("", "", Groups(all))
-                .Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
+            await AddActivitiesAsync(overview, report, cancellationToken);
         }
 
         IReadOnlyList<ActivitySummary> failed = [.. report.Activities.Where(one => one.State == ActivityState.Failed)];
@@ -83,7 +86,9 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         overview.Lines("", "warnings", [.. warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places =
             await OutputWhereabouts.ReadAsync(client, report, !AsksHolders, cancellationToken);
-        overview.Lines("", "outputs", SuggestsFetch ? Outputs(report, places) : []);
+        PublishedFile[] outputs =
+            [.. report.Published.Where(file => Functions == FunctionShare.None || !IsValue(file))];
+        overview.Lines("", "outputs", SuggestsFetch ? Outputs(id, outputs, places) : []);
         overview.Lines("", "missing", MissingResult.Explain(places.Missing, context.AgentFlag), Tone.Bad);
         if (summary.State == ActivityState.Failed)
         {
@@ -95,9 +100,10 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             overview.Lines("", title, [command]);
         }
 
-        bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0
-            || (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken))
-                .Count > 0);
+        bool hasResults = SuggestsFetch && summary.Completed > 0 && (outputs.Length > 0
+            || (Functions == FunctionShare.All ? await HasSavedFilesAsync(id, cancellationToken)
+                : (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken))
+                    .Count > 0));
         string flat = FetchesFlat ? " --flat" : "";
         return overview.Lines(
             "", "fetch the results", hasResults ? [$"swarm data get {id} results{flat}{context.AgentFlag}"] : []);
@@ -135,17 +141,38 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             new("", "longest", g => Cell.Of(g.Max(one => one.Ran)), IsNumber: true));
     }
 
-    // Lines and not a table, because a table would wrap a long path.
-    private string[] Outputs(CampaignReport report, OutputWhereabouts places)
+    private static bool IsValue(PublishedFile file) =>
+        file.File.Path.Split('/').Any(name => name is LoggedValues.File or FunctionCalls.Attachments);
+
+    private async Task AddActivitiesAsync(Report overview, CampaignReport report, CancellationToken cancellationToken)
     {
-        int shown = IsSummary ? MaxOutputs : report.Published.Count;
-        bool hasDigests = ShowsDigests && report.Published.Count <= shown;
-        IEnumerable<string> lines = report.Published.Take(shown).Select(file =>
+        (string id, int count) = (report.Summary.Id, report.Summary.Activities);
+        if (!IsSummary || count <= (context.Terminal.IsInteractive ? MaxGroups : MaxRows))
+        {
+            overview.Table("", "", CampaignReports.Activities(report.Activities));
+            return;
+        }
+
+        IReadOnlyList<ActivitySummary> all = report.Activities.Count == count ? report.Activities
+            : count <= MaxFetched ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken) : [];
+        overview.Table("", "", Groups(all))
+            .Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
+    }
+
+    // A result that a later step reads is not among the published files.
+    private async Task<bool> HasSavedFilesAsync(string id, CancellationToken cancellationToken) =>
+        (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, MaxSearched, cancellationToken))
+            .Any(one => one.Layout.Saved.Count > 0);
+
+    // Lines and not a table, because a table would wrap a long path.
+    private string[] Outputs(string id, PublishedFile[] files, OutputWhereabouts places)
+    {
+        int shown = IsSummary ? MaxOutputs : files.Length;
+        bool hasDigests = ShowsDigests && files.Length <= shown;
+        IEnumerable<string> lines = files.Take(shown).Select(file =>
             $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)}{places.Describe(file)}"
             + (hasDigests ? $", SHA-256 {file.File.Digest})" : ")"));
-        return report.Published.Count > shown
-            ? [.. lines, $"and more: swarm data ls {report.Summary.Id}{context.AgentFlag}"]
-            : [.. lines];
+        return files.Length > shown ? [.. lines, $"and more: swarm data ls {id}{context.AgentFlag}"] : [.. lines];
     }
 
     // Empty if the agent is too old for lists, or the caller does not own the campaign.

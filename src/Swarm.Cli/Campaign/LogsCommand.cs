@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.IO.Enumeration;
-using System.Text;
 using Swarm.Cli.Activity;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -16,7 +15,6 @@ namespace Swarm.Cli.Campaign;
 internal sealed class LogsCommand(SwarmClient client, CommandContext context)
 {
     private const int MaxFollowed = 32;
-    private const int MaxLineLength = 64 * 1024;
 
     private readonly Lock _output = new();
     private bool _isIncomplete;
@@ -92,24 +90,9 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
 
     private async ValueTask PrintAsync(LogQuery query, CancellationToken cancellationToken)
     {
-        List<byte>[] pending = [[], []];
         try
         {
-            await foreach (LogPiece piece in query.Follow
-                ? new ResumingLog(client.Connection, query).ReadAsync(cancellationToken)
-                : client.LogsAsync(query, cancellationToken))
-            {
-                List<byte> line = pending[piece.IsError ? 1 : 0];
-                foreach (byte next in piece.Content.Span)
-                {
-                    line.Add(next);
-                    if (next == '\n'
-                        || (line.Count >= MaxLineLength && (next < 0x80 || line.Count >= 2 * MaxLineLength)))
-                    {
-                        Flush(query, line, piece.IsError);
-                    }
-                }
-            }
+            await LogLines.ReadAsync(client, query, (text, isError) => Print(query, text, isError), cancellationToken);
         }
         catch (SwarmException lost) when (
             lost is not ({ Code: ErrorCode.NotAllowed } or { InnerException: CutOffException }))
@@ -123,22 +106,10 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                     + $"{(query.Attempt > 0 ? $" for attempt {query.Attempt}" : "")}: {lost.Message}");
             }
         }
-
-        Flush(query, pending[0], isError: false);
-        Flush(query, pending[1], isError: true);
     }
 
-    private void Flush(LogQuery query, List<byte> line, bool isError)
+    private void Print(LogQuery query, string text, bool isError)
     {
-        if (line.Count == 0)
-        {
-            return;
-        }
-
-        string text = Encoding.UTF8.GetString([.. line]).TrimEnd('\n');
-        line.Clear();
-        string attempt = query.Attempt > 1 ? $", attempt {query.Attempt}" : "";
-        string prefixed = $"[{Printable.Of(query.Activity, 200)}{attempt}] {text}";
         lock (_output)
         {
             context.Output.WriteEvent(
@@ -147,7 +118,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                     .Field("isError", "", Cell.Of(isError))
                     .Field("text", "", new Cell(text, text))
                     .WithQuiet(text),
-                prefixed);
+                LogLines.WithName(query, text));
         }
     }
 }

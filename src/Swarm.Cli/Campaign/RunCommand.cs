@@ -269,8 +269,15 @@ internal static class RunCommand
         stageOut?.Terminal = context.Terminal;
         await using ResultSaver? saver = stageOut is null && options.Results is { } tree
             ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
-        CampaignReport report =
-            await new CampaignFollower(client, context) { OnEnd = onEnd }.FollowAsync(notice.Id, 0, cancellationToken);
+        await using FunctionPrints? prints = notice.Functions != FunctionShare.None && context.Form == OutputForm.Table
+            ? new FunctionPrints(client, context, notice.Id, cancellationToken) : null;
+        CampaignFollower follower = new(client, context)
+        {
+            OnEnd = onEnd,
+            Prints = prints,
+            OmitsValues = notice.Functions != FunctionShare.None && context.Form != OutputForm.Json,
+        };
+        CampaignReport report = await follower.FollowAsync(notice.Id, 0, cancellationToken);
         string idle = open.IdleMessage;
         open.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
             + ShellWords.Join(["swarm", "data", "get", notice.Id, options.Results!]) + context.AgentFlag;
@@ -278,6 +285,7 @@ internal static class RunCommand
         CampaignOverview overview = new(client, context)
         {
             IsSummary = true,
+            Functions = notice.Functions,
             SuggestsFetch = options.Results is null,
             CommandLine = LaunchRequests.CommandLineOf(context.Pipeline),
             FetchesFlat = PegasusFile.IsWorkflow(options.File),

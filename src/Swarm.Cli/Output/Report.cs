@@ -43,6 +43,13 @@ internal sealed class Report
         (report, column) => report.Field(
             column.Key, column.Title, column.Title.Length > 0 ? column.Cell(item) : new(column.Cell(item).Value, "")));
 
+    /// <summary>Removes some values.</summary>
+    internal Report Without(params string[] keys)
+    {
+        _parts.RemoveAll(part => part is ReportPart.Field field && keys.Contains(field.Key));
+        return this;
+    }
+
     /// <summary>Adds a table.</summary>
     internal Report Table(string key, string title, Grid grid)
     {

@@ -5,6 +5,10 @@ namespace Swarm.Core.Messages;
 /// <summary>The canonical form of <see cref="StatusFacts"/>, in snapshots and in an agent's records of runs.</summary>
 public static class FactsSnapshot
 {
+    // The bits of one number.
+    private const int LeftoversKept = 1;
+    private const int Printed = 2;
+
     public static ReadOnlyMemory<byte> Save(StatusFacts facts) => new SnapshotWriter().AddFacts(facts).Written;
 
     /// <exception cref="FormatException">The bytes are malformed.</exception>
@@ -15,7 +19,9 @@ public static class FactsSnapshot
             .Add((int)facts.Cause).AddNumber(facts.ExitCode).AddNumber(facts.Signal).AddText(facts.Worker)
             .AddWait(facts.Wait).Add(facts.IsOfPart).Add(facts.Output).Add(facts.Location).Add(facts.Exception)
             .Add((int)facts.LastCode).Add(facts.HasSavedCheckpoint).AddText(facts.SuspectGroup)
-            .AddNumber(facts.LeftoverLine).Add(facts.AreLeftoversKept).AddClaim(facts.Claim).AddCovered(facts.Covered);
+            .AddNumber(facts.LeftoverLine)
+            .Add((facts.AreLeftoversKept ? LeftoversKept : 0) | (facts.HasPrinted ? Printed : 0))
+            .AddClaim(facts.Claim).AddCovered(facts.Covered);
 
     internal static StatusFacts Facts(this SnapshotReader from) => !from.Flag() ? StatusFacts.None : new()
     {
@@ -32,7 +38,8 @@ public static class FactsSnapshot
         HasSavedCheckpoint = from.Flag(),
         SuspectGroup = from.Optional(from.Text),
         LeftoverLine = from.Number(),
-        AreLeftoversKept = from.Flag(),
+        AreLeftoversKept = from.Int32() is var flags && (flags & LeftoversKept) != 0,
+        HasPrinted = (flags & Printed) != 0,
         Claim = from.Flag() ? from.Digest() : null,
         Covered = from.Flag() ? (from.Text(), from.Wait()) : null,
     };

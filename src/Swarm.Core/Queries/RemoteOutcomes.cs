@@ -98,6 +98,7 @@ public static class RemoteOutcomes
         Exception = outcome.Facts.Exception,
         HasSavedCheckpoint = outcome.Facts.HasSavedCheckpoint,
         LeftoverLine = outcome.Facts.LeftoverLine,
+        HasPrinted = outcome.Facts.HasPrinted,
         Wait = outcome.Status.Code == ErrorCode.WaitExpired ? Bounded(outcome.Facts.Wait) : null,
     }.WithTexts(Bounded);
 

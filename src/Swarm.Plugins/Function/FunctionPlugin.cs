@@ -67,7 +67,12 @@ internal sealed class FunctionPlugin : IActivityPlugin
         });
         ProcessResult result = await context.Processes.RunAsync(
             FunctionCalls.IsCall(context.Spec) ? call : OfPublished(call, context), cancellationToken);
-        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+        PluginOutcome outcome = ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+
+        // This spares a client a request for the log of each silent call.
+        return FunctionCalls.IsCall(context.Spec)
+            && (result.OutputTail.Length > 0 || (outcome.IsDone && result.ErrorTail.Length > 0))
+            ? outcome with { Facts = outcome.Facts with { HasPrinted = true } } : outcome;
     }
 
     // A program runs on the .NET that it asks for. A class library asks for none, and a host may have none.

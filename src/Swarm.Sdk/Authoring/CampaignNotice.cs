@@ -30,6 +30,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>The path of the compiled program; empty from an older SDK.</summary>
     public string Program { get; set; } = "";
 
+    /// <summary>Whether it has functions, whose values the program prints itself. An older SDK says none.</summary>
+    public FunctionShare Functions { get; set; }
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -124,7 +127,14 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         Resumes = frozen.Resumes,
         ReadsLaunch = true,
         Program = Environment.GetCommandLineArgs()[0],
+        Functions = FunctionsOf(frozen.Graph.Activities.SelectMany(one => one.WithBodies())),
     };
+
+    // Joins, generators and no-ops only connect the others.
+    private static FunctionShare FunctionsOf(IEnumerable<ActivitySpec> all) =>
+        !all.Any(FunctionCalls.IsCall) ? FunctionShare.None
+        : all.All(one => FunctionCalls.IsCall(one) || one.Plugin is Expansion.Plugin or "noop") ? FunctionShare.All
+        : FunctionShare.Some;
 
     private static async Task SendAsync(
         string pipe, CampaignNotice notice, ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)

@@ -19,4 +19,7 @@ internal sealed record ProgramResult(StagedAttempt Staged, ActivityOutcome? Fail
 
     /// <summary>What was hashed of the outputs while they were written; null for nothing.</summary>
     internal GrowingOutputs? Hashed { get; init; }
+
+    /// <inheritdoc cref="StatusFacts.HasPrinted"/>
+    internal bool HasPrinted { get; init; }
 }

@@ -51,6 +51,7 @@ internal static class RunEvaluation
             PluginWarning = Printable.Of(outcome.Warning, MaxWarningLength),
             ProcessWarning = programs.TakeWarning(),
             Answer = programs.Answer,
+            HasPrinted = outcome.Facts.HasPrinted,
         };
     }
 

@@ -99,6 +99,7 @@ internal sealed class CollectStage(AttemptScope attempt)
         return new CollectedOutputs(files, recorded!, reuseKey, provenance, warnings, start)
         {
             Leftovers = LeftoverKeeper.Keep(attempt, ran.Staged, files),
+            HasPrinted = ran.HasPrinted,
         };
     }
 

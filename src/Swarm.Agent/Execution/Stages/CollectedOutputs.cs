@@ -18,4 +18,7 @@ internal sealed record CollectedOutputs(
 {
     /// <summary>The warning about the files that are not outputs, which may be empty, and whether they stay.</summary>
     internal (string Warning, bool AreKept) Leftovers { get; init; } = ("", false);
+
+    /// <inheritdoc cref="StatusFacts.HasPrinted"/>
+    internal bool HasPrinted { get; init; }
 }

@@ -44,6 +44,8 @@ internal sealed class PublishStage(AttemptScope attempt)
         ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
             new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
         succeeded = LeftoverKeeper.AddTo(succeeded, outputs.Leftovers).WithWarning(CheckOutputFolder(outputs.Files));
+        succeeded = outputs.HasPrinted
+            ? succeeded with { Facts = succeeded.Facts with { HasPrinted = true } } : succeeded;
         return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
     }
 
