@@ -54,22 +54,66 @@ public sealed class StarterProjectTests
             Console.WriteLine($"product {await product}");
             """);
 
-        CommandResult first = await RunAsync("p/campaign.csproj", "--factor", "5");
-        CommandResult second = await RunAsync("--resume", "p/campaign.csproj", "--factor", "5", "-o", "json");
+        CommandResult first = await RunAsync(home, "p/campaign.csproj", "--factor", "5");
+        CommandResult second =
+            await RunAsync(home, "--resume", "p/campaign.csproj", "--factor", "5", "-o", "json");
 
         Assert.Contains("product 20", first.Output);
         Assert.Contains("product 20", second.Error);
         Assert.Contains("\"reused\":1", second.Output);
+    }
 
-        async Task<CommandResult> RunAsync(params string[] arguments)
+    [RequiresTool("nats-server")]
+    public async Task A_project_gets_the_installed_sdk_as_a_package_that_conflicts_with_none_of_its_own()
+    {
+        await using TestHome home = new();
+        string installed = SwarmBinary.Folder;
+        string feed = Directory.Exists($"{installed}/sdk") ? $"{installed}/sdk" : installed;
+        home.File("nuget.config", $"""
+            <configuration><packageSources><clear /><add key="swarm" value="{feed}" /></packageSources></configuration>
+            """);
+
+        // The library has the name of a package that the SDK needs, and none of its types.
+        Write("Polly.Core", "Library", """<PackageReference Include="Swarm.Sdk" Version="*" />""", """
+            public static class Steps
+            {
+                public static Swarm.Sdk.Future<int> Square(Swarm.Sdk.Campaign c) => c.Step("s").Call(x => x * x, 4);
+            }
+            """);
+        Write("app", "Exe", """<ProjectReference Include="../Polly.Core/Polly.Core.csproj" />""", """
+            var c = new Swarm.Sdk.Campaign("app");
+            var square = Steps.Square(c);
+            await c.DispatchAsync();
+            System.Console.WriteLine($"square {await square}");
+            """);
+
+        Assert.Contains("square 16", (await RunAsync(home, "app/app.csproj")).Output);
+
+        void Write(string name, string type, string reference, string code)
         {
-            await using ChildProgram run = home.Start(
-                ["campaign", "run", "--local", .. arguments],
-                new("NUGET_PACKAGES", home.File("packages")),
-                new("MSBUILDDISABLENODEREUSE", "1"),
-                new("UseSharedCompilation", "false"));
-            return (await run.WaitAsync(TestHome.CommandTimeout)).AssertSuccess();
+            Directory.CreateDirectory(home.File(name));
+            home.File($"{name}/Code.cs", code);
+            home.File($"{name}/{name}.csproj", $"""
+                <Project Sdk="Microsoft.NET.Sdk">
+                  <PropertyGroup>
+                    <OutputType>{type}</OutputType>
+                    <TargetFramework>net10.0</TargetFramework>
+                    <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+                  </PropertyGroup>
+                  <ItemGroup>{reference}</ItemGroup>
+                </Project>
+                """);
         }
+    }
+
+    private static async Task<CommandResult> RunAsync(TestHome home, params string[] arguments)
+    {
+        await using ChildProgram run = home.Start(
+            ["campaign", "run", "--local", .. arguments],
+            new("NUGET_PACKAGES", home.File("packages")),
+            new("MSBUILDDISABLENODEREUSE", "1"),
+            new("UseSharedCompilation", "false"));
+        return (await run.WaitAsync(TestHome.CommandTimeout)).AssertSuccess();
     }
 
     // A package of source needs no build of its own.

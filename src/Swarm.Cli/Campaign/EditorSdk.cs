@@ -17,6 +17,7 @@ internal static class EditorSdk
 
     private const string Folder = ".swarm/sdk";
     private const string DirectivesFile = "editor.targets";
+    private const string ReferenceFile = "reference.targets";
     private const string StampFile = "version";
     private const string Sdk = "Swarm.Sdk";
 
@@ -52,6 +53,7 @@ internal static class EditorSdk
         IEnumerable<string> files = assemblies
             .Concat(assemblies.Select(path => Path.ChangeExtension(path, ".xml")).Where(File.Exists))
             .Append(Path.Combine(SdkReference.Folder, DirectivesFile))
+            .Append(Path.Combine(SdkReference.Folder, ReferenceFile))
             .Append(SdkReference.TargetsFile);
         foreach (string file in files)
         {

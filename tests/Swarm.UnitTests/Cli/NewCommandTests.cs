@@ -127,7 +127,7 @@ public sealed class NewCommandTests : IDisposable
     {
         await _swarm.RunAsync("campaign", "new", In("study"));
 
-        IEnumerable<string> listed = System.Xml.Linq.XDocument.Load(In("study/.swarm/sdk/campaign.targets"))
+        IEnumerable<string> listed = System.Xml.Linq.XDocument.Load(In("study/.swarm/sdk/reference.targets"))
             .Descendants("_SwarmAssembly").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
 
         Assert.Equal(

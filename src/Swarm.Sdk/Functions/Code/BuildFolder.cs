@@ -10,7 +10,7 @@ namespace Swarm.Sdk.Functions.Code;
 /// </summary>
 internal sealed class BuildFolder
 {
-    /// <summary>The subfolder in which <c>campaign.targets</c> keeps the SDK and its own packages.</summary>
+    /// <summary>The subfolder in which <c>reference.targets</c> keeps the SDK and its own packages.</summary>
     internal const string SdkFolder = "swarm-sdk";
 
     private static readonly string[] s_sections = ["runtime", "runtimeTargets", "native", "resources"];

@@ -10,7 +10,7 @@ internal sealed class CodeGraph(IReadOnlyCollection<Assembly> own)
 
     internal IReadOnlyCollection<Assembly> Own => own;
 
-    /// <summary>Their types, without the loader that <c>campaign.targets</c> adds to a program.</summary>
+    /// <summary>Their types, without the loader that <c>reference.targets</c> adds to a program.</summary>
     internal Type[] Types => field ??= [.. own.SelectMany(TypesOf).Where(type => type.Namespace != "Swarm.Loading")];
 
     /// <summary>The methods that run when an assembly is loaded.</summary>
