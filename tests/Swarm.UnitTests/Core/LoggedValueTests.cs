@@ -1,4 +1,3 @@
-using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Protocol;

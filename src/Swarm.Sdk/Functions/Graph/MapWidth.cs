@@ -1,7 +1,6 @@
-using System.Globalization;
 using System.Numerics;
-using Swarm.Protocol.V1;
 using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Functions.Graph;
 
@@ -38,8 +37,8 @@ internal static class MapWidth
             using SwarmClient? own = given is null ? SwarmClient.Connect(AgentLocator.Default.Locate(null)) : null;
             SwarmClient client = given ?? own!;
             return For(await FindEarlierAsync(campaign, client, cancellationToken).ConfigureAwait(false) is { } earlier
-                ? await ReadRecordedAsync(earlier.Id, client, cancellationToken).ConfigureAwait(false)
-                : await CountCoresAsync(client, cancellationToken).ConfigureAwait(false));
+                ? await SwarmSize.ReadRecordedAsync(earlier.Id, Key, client, cancellationToken).ConfigureAwait(false)
+                : await SwarmSize.CountCoresAsync(client, cancellationToken).ConfigureAwait(false));
         }
         catch (SwarmException)
         {
@@ -60,28 +59,5 @@ internal static class MapWidth
             : id is null ? null
             : (await client.OwnCampaignsAsync(campaign.Name, cancellationToken).ConfigureAwait(false))
                 .FirstOrDefault(one => one.Id == id);
-    }
-
-    private static async Task<long> ReadRecordedAsync(
-        string campaign, SwarmClient client, CancellationToken cancellationToken)
-    {
-        ProvenanceCampaign? record = await client
-            .StreamAsync(
-                (c, r, o) => c.ReadProvenance(r, o), new ProvenanceRequest { Campaign = campaign }, cancellationToken)
-            .SelectMany(page => page.Records).Select(one => one.Campaign).FirstOrDefaultAsync(cancellationToken)
-            .ConfigureAwait(false);
-        return long.TryParse(record?.Metadata.GetValueOrDefault(Key), CultureInfo.InvariantCulture, out long width)
-            ? width : 0;
-    }
-
-    // A group of workers counts with the size to which it may grow. Only the agent of a group knows that.
-    private static async Task<long> CountCoresAsync(SwarmClient client, CancellationToken cancellationToken)
-    {
-        Views.AgentRoster members = await client.AgentsAsync(false, cancellationToken).ConfigureAwait(false);
-        ListWorkersReply workers = await client.Connection
-            .CallAsync((c, r, o) => c.ListWorkersAsync(r, o), new ListWorkersRequest(), cancellationToken)
-            .ConfigureAwait(false);
-        return (long)members.Agents.Sum(one => one.Offered.Cores) + workers.Groups.Sum(group => Math.Max(
-            group.MilliCores / 1000, group.Settings is { } may ? (long)may.Cores * may.Nodes * may.Max : 0));
     }
 }

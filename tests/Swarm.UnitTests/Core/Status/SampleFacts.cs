@@ -21,6 +21,7 @@ internal static class SampleFacts
         SuspectGroup = "cpu",
         LeftoverLine = 2,
         AreLeftoversKept = true,
+        HasPrinted = true,
         Claim = Digest.Of([9]),
         Covered = ("job 8", new Wait(WaitKind.Suspension)),
     };

@@ -17,7 +17,8 @@ public sealed class MapShapeTests
     [Fact]
     public async Task A_map_without_a_result_has_no_outputs_and_can_be_waited_for()
     {
-        _campaign.Noop("end").After(_campaign.Step("a").Map([1.0, 2], s_print));
+        Activity map = _campaign.Step("a").Map([1.0, 2], s_print);
+        _campaign.Noop("end").After(map);
 
         Assert.Equal(["a-1:", "a-2:", "a:a-1,a-2", "end:a"], await DescribeAsync());
         Assert.All((await _campaign.FreezeAsync(default)).Graph.Activities, spec => Assert.Empty(spec.Outputs));
