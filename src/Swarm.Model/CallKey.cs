@@ -28,11 +28,14 @@ internal sealed record CallKey(string Values, string Code, string Members)
         (RefPath.IsWithin(input.Name, CodeFolder) || input.Name.StartsWith(ValuePrefix, StringComparison.Ordinal))
         && Of(spec) is not null;
 
+    /// <summary>Whether a variable is the key, or one that the key stands for.</summary>
+    internal static bool IsGenerated(string variable) => variable is Variable or CallDetails.Variable
+        or FunctionCalls.CallVariable or FunctionCalls.ArgumentsVariable or FunctionCalls.CodeVariable;
+
     /// <summary>An activity that has a key, without that and without all that it stands for.</summary>
     internal static ActivitySpec RestOf(ActivitySpec spec) => spec with
     {
-        Environment = spec.Environment.Where(one => one.Key is not (Variable or FunctionCalls.CallVariable
-            or FunctionCalls.ArgumentsVariable or FunctionCalls.CodeVariable)).ToDictionary(StringComparer.Ordinal),
+        Environment = spec.Environment.Where(one => !IsGenerated(one.Key)).ToDictionary(StringComparer.Ordinal),
         Inputs = [.. spec.Inputs.Where(input => !Replaces(spec, input))],
     };
 

@@ -1,3 +1,4 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
@@ -45,10 +46,10 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_run_shows_what_functions_print_and_ends_with_a_short_summary()
+    public async Task A_run_shows_what_functions_print_and_activity_show_describes_a_call()
     {
         TestSwarm swarm = await solo.UseAsync();
-        swarm.Home.File("c.cs", $$"""
+        string file = swarm.Home.File("c.cs", $$"""
             var c = new Swarm.Sdk.Campaign("talk");
             string token = c.Parameter("api-token", "for the archive", "dummyabc123");
             var slow = c.Step("slow").Call(() =>
@@ -57,11 +58,13 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
                 return SpinWait.SpinUntil(() => File.Exists("{{swarm.Home.File("seen")}}"), -1) ? 3 : 0;
             });
             var fit = c.Step("fit").Call(Fit, slow, token);
+            int[] more = [1, 2];
+            var sum = c.Step("sum").Call(async () => await Task.FromResult(slow.Value + more.Sum()));
             await c.DispatchAsync();
             Console.WriteLine($"= {await fit}");
             static string Fit(int epochs, string login)
             {
-                Console.Error.Write($"{epochs} epochs");
+                Console.Error.Write($"0%\r{epochs} epochs\a");
                 return $"<b>{epochs}</b>";
             }
             """);
@@ -71,9 +74,35 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
         swarm.Open("seen");
         CommandResult result = (await run.WaitAsync(Limit)).AssertSuccess();
 
-        Assert.Equal(["[slow] waiting", "[fit] 3 epochs"], run.Error.Where(line => line.StartsWith('[')));
+        Assert.Equal(["[slow] waiting", @"[fit] 3 epochs\x07"], run.Error.Where(line => line.StartsWith('[')));
+        Assert.Contains(run.Error, line => line.Contains("slow Completed"));
+        Assert.DoesNotContain(run.Error, line => line.Contains(" Queued") || line.Contains(" Assigned"));
         Assert.Equal(
             ["=", "activities", "id", "state", "took"],
             result.Output.Split('\n').Select(line => line.Split(' ')[0]).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            [
+                "method Fit", "source c.cs:14", "arguments epochs = the value of 'slow', login = ***",
+                "value \"<b>3</b>\"",
+            ],
+            await ShowAsync("fit"));
+
+        // A comment moves the lines, and runs nothing again.
+        swarm.Home.File("c.cs", $"// A comment.\n{File.ReadAllText(file)}");
+        CommandResult resumed = await swarm.Home.RunAsync("campaign", "run", "c.cs", "--resume", "-o", "json");
+
+        Assert.Contains("\"reused\":3", resumed.AssertSuccess().Output);
+        Assert.Equal(
+            ["method lambda", "source c.cs:11", "arguments slow = the value of 'slow', more = [1, 2]", "value 6"],
+            await ShowAsync("sum"));
+
+        async Task<IEnumerable<string>> ShowAsync(string activity)
+        {
+            string shown = (await swarm.Home.RunAsync("activity", "show", "last", activity)).AssertSuccess().Output;
+            Assert.All([".swarm-", "SWARM_"], noise => Assert.DoesNotContain(noise, shown));
+            return shown.Split('\n').Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
+                .Where(field => field[0] is "method" or "source" or "arguments" or "value")
+                .Select(field => string.Join(' ', field));
+        }
     }
 }

@@ -30,13 +30,15 @@ internal static class ShowCommand
         using SwarmClient client = context.Connect();
         ActivityReport report = await client.ShowActivityAsync(
             options.Activity.Campaign, options.Activity.Activity, cancellationToken);
-        context.Output.Write(ReportOf(report, Leftovers.FetchLine(options.Activity.Campaign) + context.AgentFlag));
+        context.Output.Write(ReportOf(report, options.Activity.Campaign, context));
         return ExitCode.Done;
     }
 
-    private static Report ReportOf(ActivityReport report, string fetchLine)
+    private static Report ReportOf(ActivityReport report, string campaign, CommandContext context)
     {
-        ActivitySummary summary = report.Summary;
+        (ActivitySummary summary, CallDetails? call) = (report.Summary, report.Call);
+        string fetchLine = Leftovers.FetchLine(campaign) + context.AgentFlag;
+        bool hidesEncoding = call is not null && context.Form == OutputForm.Table;
         return new Report()
             .Field("activity", "activity", summary.Name)
             .Field("index", "index", new Cell((long)summary.Index, $"@{summary.Index}"))
@@ -45,8 +47,15 @@ internal static class ShowCommand
             .Field("progress", "progress", new Cell(report.Progress, Printable.Of(report.Progress, 200)))
             .Field("step", "step", summary.Step)
             .Field("plugin", "plugin", summary.Plugin)
-            .Field("command", "command", new Cell(report.Command, CommandText.Of(report.Command)))
-            .Field("inputs", "reads", Cell.Of(report.Inputs))
+            .Field("command", "command", new Cell(report.Command, call is null ? CommandText.Of(report.Command) : ""))
+            .Field("method", "method", call?.Method ?? "")
+            .Field("source", "source", call?.Source ?? "")
+            .Field("arguments", "arguments", Cell.Of(string.Join(", ", call?.Arguments ?? [])) with
+            {
+                Value = call?.Arguments ?? [],
+            })
+            .Field("value", "value", ValueOf(report, campaign, context))
+            .Field("inputs", "reads", Cell.Of(report.AuthorsInputs) with { Value = report.Inputs })
             .Field("declaredOutputs", "writes", Cell.Of(report.DeclaredOutputs))
             .Field("agent", "agent", summary.Agent)
             .Field("attempts", "attempts", CampaignReports.AttemptsOf(summary))
@@ -61,7 +70,8 @@ internal static class ShowCommand
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
             .Fields(summary.Facts, FactColumns.Of<StatusFacts>(facts => facts))
             .Table("variables", "variables", Grid.Of(
-                report.Variables.OrderBy(variable => variable.Key, StringComparer.Ordinal),
+                report.Variables.Where(variable => !(hidesEncoding && CallKey.IsGenerated(variable.Key)))
+                    .OrderBy(variable => variable.Key, StringComparer.Ordinal),
                 new Column<KeyValuePair<string, string>>("name", "name", variable => Cell.Of(variable.Key)),
                 new("value", "value", variable => Cell.Of(variable.Value))))
             .Table("outputs", "outputs", CampaignReports.Published(report.Outputs))
@@ -71,6 +81,20 @@ internal static class ShowCommand
             .Lines("", "", summary.Facts.AreLeftoversKept ? [fetchLine] : [])
             .Table("history", "history", History(report.History))
             .WithQuiet(summary.State.ToString());
+    }
+
+    private static Cell ValueOf(ActivityReport report, string campaign, CommandContext context)
+    {
+        if (report is not { Call.Value: "", ValueFile: { } file })
+        {
+            return Cell.Of(report.Call?.Value);
+        }
+
+        string fetch = ShellWords.Join(["swarm", "data", "get", $"{campaign}/{report.Summary.Name}", "DIR"]);
+        return Cell.Of($"{Cell.FileSize(file.SizeBytes).Text} in a file: {fetch}{context.AgentFlag}") with
+        {
+            Value = "",
+        };
     }
 
     private static Grid History(IReadOnlyList<CampaignEvent> history) => Grid.Of(

@@ -24,6 +24,9 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     /// <summary>Shows what the campaign's functions print; null for nothing.</summary>
     internal FunctionPrints? Prints { get; init; }
 
+    /// <summary>Whether a pipe gets no lines for <see cref="RoutineEvents"/>.</summary>
+    internal bool IsTerse { get; init; }
+
     /// <summary>Whether the final report needs no values of functions among its published files.</summary>
     internal bool OmitsValues { get; init; }
 
@@ -70,11 +73,12 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
 
     private async Task PrintEventsAsync(string id, long after, CancellationToken cancellationToken)
     {
-        RepeatedTries tries = new();
+        (RepeatedTries tries, RoutineEvents routine) = (new(), new());
         await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
         {
             Prints?.Observe(change);
-            if (context.Form != Output.OutputForm.Table || tries.IsNews(change))
+            if (context.Form != Output.OutputForm.Table
+                || (tries.IsNews(change) && !(IsTerse && routine.Has(change))))
             {
                 PrintEvent(change, id);
             }

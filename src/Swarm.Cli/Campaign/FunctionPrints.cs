@@ -93,6 +93,14 @@ internal sealed class FunctionPrints : IAsyncDisposable
         _stop.Dispose();
     }
 
+    // The summary has these lines as the call's failure or warning.
+    private static bool IsOfHost(string line) => line.StartsWith(FunctionCalls.Threw, StringComparison.Ordinal)
+        || line.StartsWith(FunctionCalls.Warned, StringComparison.Ordinal);
+
+    // Control characters would move the cursor of the live display. A progress bar is shown in its last state.
+    private static string AsText(string line) => string.Join(
+        '\t', line.TrimEnd('\r').Split('\r')[^1].Split('\t').Select(cell => Printable.Of(cell, int.MaxValue)));
+
     // The summary has the exception and the end of standard error of a call that has failed.
     private async Task ReadEndedAsync()
     {
@@ -116,12 +124,9 @@ internal sealed class FunctionPrints : IAsyncDisposable
         log,
         (line, isError) =>
         {
-            // The summary has the host's warning.
-            bool isWanted = !isError
-                || (showsErrors && !line.StartsWith(FunctionCalls.Warned, StringComparison.Ordinal));
-            if (isWanted && HasBudget(1))
+            if ((!isError || (showsErrors && !IsOfHost(line))) && HasBudget(1))
             {
-                _context.Terminal.WriteMessage(LogLines.WithName(log, line));
+                _context.Terminal.WriteMessage(LogLines.WithName(log, AsText(line)));
             }
         },
         _stop.Token);

@@ -275,6 +275,7 @@ internal static class RunCommand
         {
             OnEnd = onEnd,
             Prints = prints,
+            IsTerse = notice.Functions == FunctionShare.All,
             OmitsValues = notice.Functions != FunctionShare.None && context.Form != OutputForm.Json,
         };
         CampaignReport report = await follower.FollowAsync(notice.Id, 0, cancellationToken);

@@ -19,10 +19,12 @@ internal static class GeneratedFiles
     // No agent's name starts with a dot.
     private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".lists");
 
+    /// <summary>Whether a bundled path is that of such a file.</summary>
+    internal static bool Is(string bundled) =>
+        s_prefixes.Any(prefix => bundled.StartsWith(prefix, StringComparison.Ordinal));
+
     /// <summary>The full path of such a file; null for any other bundled path.</summary>
-    internal static string? PathOf(string bundled) =>
-        s_prefixes.Any(prefix => bundled.StartsWith(prefix, StringComparison.Ordinal))
-            ? Path.Combine(Folder, bundled) : null;
+    internal static string? PathOf(string bundled) => Is(bundled) ? Path.Combine(Folder, bundled) : null;
 
     internal static Digest DigestOf(Content content)
     {

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using Swarm.Sdk.Authoring;
 
 namespace Swarm.Sdk.Views;
 
@@ -19,4 +20,17 @@ public sealed record ActivityReport(
 
     /// <summary>The first 200 of its own variables, without secrets; empty from an agent of 0.3.0 or older.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Whether it has completed without any file. An agent older than 0.5.0 does not say.</summary>
+    internal bool HasNoOutputs { get; init; }
+
+    /// <summary>The function that it calls; null for none.</summary>
+    internal CallDetails? Call { get; init; }
+
+    /// <summary>The file with the result of its call; null for none.</summary>
+    internal OutputFile? ValueFile =>
+        Call is null ? null : Outputs.FirstOrDefault(output => output.File.Path == LoggedValues.File)?.File;
+
+    /// <summary>The inputs without those that the SDK makes itself, such as the code of a function.</summary>
+    internal IReadOnlyList<string> AuthorsInputs => [.. Inputs.Where(input => !GeneratedFiles.Is(input))];
 }

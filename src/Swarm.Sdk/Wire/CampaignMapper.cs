@@ -55,6 +55,8 @@ internal static class CampaignMapper
     {
         Progress = wire.Progress,
         Variables = wire.Variables,
+        HasNoOutputs = wire.HasNoOutputs,
+        Call = wire.Call is { } call ? new(call.Method, call.Source, [.. call.Arguments], call.Value) : null,
     };
 
     internal static PublishedFile Of(PublishedOutput wire) =>

@@ -236,12 +236,18 @@ internal sealed class ActivityRequestHandler(
         {
             Summary = SummaryMapper.Of(campaign, index, watch),
             Progress = campaign.Activity(index).Note,
+            HasNoOutputs = campaign.Activity(index) is { State: ActivityState.Completed, Outputs.Count: 0 },
         };
         reply.Command.AddRange(spec.Arguments.Select(DataRef.Redact));
         foreach ((string name, string value) in spec.Environment.OrderBy(one => one.Key, StringComparer.Ordinal)
             .Take(MaxVariables))
         {
             reply.Variables[name] = Printable.Of(ExportRedactor.Metadata(name, value), MaxValueLength);
+        }
+
+        if (CallDetails.Of(spec, campaign.Activity(index).Outputs) is var (method, source, arguments, result))
+        {
+            reply.Call = new() { Method = method, Source = source, Arguments = { arguments }, Value = result };
         }
 
         reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.Redacted));

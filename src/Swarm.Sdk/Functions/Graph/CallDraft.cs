@@ -30,7 +30,9 @@ internal sealed class CallDraft
 
     internal CallMode Mode { get; }
 
-    internal string Label => Closures.LabelOf(_function.Method);
+    internal MethodInfo Method => _function.Method;
+
+    internal string Label => Closures.LabelOf(Method);
 
     /// <summary>The function's type at the step, which agrees with its futures. Its own may take base types.</summary>
     internal Type FunctionType { get; }

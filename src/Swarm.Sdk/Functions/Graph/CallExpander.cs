@@ -278,6 +278,7 @@ internal sealed class CallExpander
         }
 
         _writer.Write(activity, call, function, arguments);
+        _writer.Describe(activity, _call, arguments);
         return activity;
     }
 }

@@ -13,6 +13,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems, warnings);
+    private readonly CallSource _source = new();
     private readonly CallWarnings _warnings = new(warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
@@ -54,6 +55,17 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs)
                 .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
             _warnings.Check(activity, keys.Reach, [described, given]);
+        }
+    }
+
+    /// <summary>Adds what <c>activity show</c> and the dashboard say of a call that has been written.</summary>
+    internal void Describe(Activity activity, CallDraft call, IReadOnlyList<Argument> arguments)
+    {
+        // Without a key, the code could not be read, and the campaign is refused.
+        if (activity.Draft.Environment.ContainsKey(CallKey.Variable))
+        {
+            string[] secrets = [.. activity.Campaign.Root.Parameters?.Secrets.Select(one => one.Value) ?? []];
+            activity.Env(CallDetails.Variable, TextOf(_source.Describe(call, arguments, secrets)));
         }
     }
 

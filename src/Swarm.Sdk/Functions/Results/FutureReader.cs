@@ -51,6 +51,12 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
             return [new ValueReader("").Read(json, type)];
         }
 
+        // A map without survivors has no file to locate, which must not count as a lost value.
+        if (isJoin && (await run[activity].ShowAsync(cancellationToken).ConfigureAwait(false)).HasNoOutputs)
+        {
+            return [];
+        }
+
         try
         {
             return await run.Holders.FetchAsync(
