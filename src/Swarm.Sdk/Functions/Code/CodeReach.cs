@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Text;
@@ -193,9 +194,17 @@ internal sealed class CodeReach
         Type[] derived = [.. DerivedFrom(type)];
         Array.ForEach([.. FieldsOf(type).Select(one => one.FieldType), .. derived], AddValue);
 
+        // The collection behind an interface keeps its comparer.
+        if (type.IsAbstract && type.IsAssignableTo(typeof(IEnumerable)))
+        {
+            Array.ForEach([typeof(IEqualityComparer<>), typeof(IComparer<>)], AddValue);
+        }
+
         // It may have type arguments that its declaration does not show, as a List<T> that is declared as an IList.
+        // A package's subtype may also have fields of any type.
         int known = type.GetGenericArguments().Length;
-        if ((known == 0 && type.IsAbstract && !type.IsSealed && !_graph.Own.Contains(type.Assembly))
+        if ((!type.IsSealed && !_graph.Own.Contains(type.Assembly)
+                && ((known == 0 && type.IsAbstract) || !CodeBundle.IsInstalled(type.Assembly)))
             || Array.Exists(derived, one => one.GetGenericArguments().Length > known))
         {
             AddValue(typeof(object));

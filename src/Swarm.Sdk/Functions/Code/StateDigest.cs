@@ -71,7 +71,7 @@ internal sealed class StateDigest
     private ulong OfObject(object value, int depth)
     {
         Type type = value.GetType();
-        if (ArrayConverter.Handles(type))
+        if (NpyFile.Handles(type))
         {
             return Shorten(GeneratedFiles.DigestOf(append => NpyFile.Write((Array)value, append)));
         }

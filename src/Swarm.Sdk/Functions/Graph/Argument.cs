@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 using Swarm.Sdk.Functions.Values;
@@ -12,7 +11,7 @@ namespace Swarm.Sdk.Functions.Graph;
 
 /// <summary>A value on its way to a call, with all that the call's activity has to declare for it.</summary>
 /// <param name="scope">The campaign or body of the call.</param>
-internal sealed partial class Argument(Campaign scope) : ValueSink
+internal sealed class Argument(Campaign scope) : ValueSink
 {
     private const int MaxInlineLength = 2048;
     private const int MaxNesting = 32;
@@ -73,11 +72,13 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     internal JsonNode SourceOf(object? value, Type type)
     {
         using MemoryStream bytes = new();
+        WrittenValue written;
         using (Utf8JsonWriter writer = new(new StreamBuffer(bytes, MaxJsonBytes), ValueContracts.WriterOptions))
         {
-            Write(writer, value, type);
+            written = Write(writer, value, type, Aliases);
         }
 
+        Aliases!.Number(written);
         ReadOnlySpan<byte> json = bytes.GetBuffer().AsSpan(0, (int)bytes.Length);
         if (scope.Level > 0)
         {
@@ -86,7 +87,8 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
 
         return Values.Source.OfJson(
             JsonNode.Parse(json, null, new JsonDocumentOptions { MaxDepth = int.MaxValue }),
-            Aliases!.Find(value, type, mayEnumerate: _nesting > 0));
+            written.AliasesAt(),
+            written.IsGraph);
     }
 
     /// <summary>The source itself, or a bundled file with it if it is too large for the log.</summary>
@@ -103,7 +105,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     internal string NameOf(Type type)
     {
         AddAssemblies(type);
-        return AssemblyDetails().Replace(type.AssemblyQualifiedName!, "");
+        return TypeNames.Of(type);
     }
 
     /// <summary>Reads the value that an activity has written, and returns its source.</summary>
@@ -128,10 +130,23 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         return Values.Source.OfFolder($"{ValueFiles.Results}/{activity}");
     }
 
+    /// <summary>Sends the code of the types that a call's result may hold, if its declared type does not name them.</summary>
+    internal void AddSubtypesOf(CallDraft call) =>
+        Assemblies.UnionWith(ValueContracts.MayHaveSubtypes(call.ResultType) ? call.Assemblies : []);
+
+    internal override bool MayAlias(Type type) => ValueContracts.MayHaveIdentity(type);
+
+    internal override string AddType(Type type)
+    {
+        AddAssemblies(type);
+        return base.AddType(type);
+    }
+
     internal override JsonNode AddFuture(Future future)
     {
         CallDraft call = CallOf(future);
         Futures.Add(future);
+        AddSubtypesOf(call);
         return call.Mode == CallMode.Map
             ? ReadFolder(future.Activity.Name) : ReadResult(future.Activity.Name, call.ResultType);
     }
@@ -172,9 +187,6 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         _ => Stage((Input)file),
     };
 
-    [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]*")]
-    private static partial Regex AssemblyDetails();
-
     // The name of a file's folder often names its sample. The authority of a URL may have a password.
     private static string FolderFor(Input file)
     {
@@ -201,6 +213,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     private void AddAssemblies(Type type)
     {
         Assemblies.Add(type.Assembly);
+        TypeNames.Trust(type.Assembly);
         Array.ForEach(type.HasElementType ? [type.GetElementType()!] : type.GenericTypeArguments, AddAssemblies);
     }
 

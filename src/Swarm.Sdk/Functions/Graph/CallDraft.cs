@@ -50,6 +50,9 @@ internal sealed class CallDraft
 
     internal List<Argument> Arguments { get; } = [];
 
+    /// <summary>The assemblies that its function and its arguments name.</summary>
+    internal IEnumerable<Assembly> Assemblies => Arguments.Append(Function).SelectMany(one => one.Assemblies);
+
     /// <summary>Its items; null for a single call, and if they are those of <see cref="List"/>.</summary>
     internal CallItems? Items => _list is null || FollowsMap(_list.Call) ? _items : null;
 

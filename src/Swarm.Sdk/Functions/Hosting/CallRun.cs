@@ -26,7 +26,7 @@ internal sealed partial class CallRun
 
     private CallRun(CodeContext code)
     {
-        _code = code;
+        (_code, TypeNames.Hosted) = (code, code);
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
         (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
     }
@@ -227,7 +227,7 @@ internal sealed partial class CallRun
 
     private ValueReader CreateReader() => new(_code.Folder)
     {
-        ReadFunction = (described, type) => Closures.Create(described, type, _code.TypeOf, ValueReader.Current),
+        ReadFunction = (described, type, reader) => Closures.Create(described, type, _code.TypeOf, reader),
         FillItem = FillItem,
         Given = Environment.GetEnvironmentVariable(FunctionCalls.ValuesVariable)?.Split('\n')
             .Select(line => line.Split(' ', 2)).ToDictionary(line => line[1], line => line[0]),

@@ -25,8 +25,7 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
     {
         if (type != typeof(void))
         {
-            WriteFile(name, writer => WriteOne(writer, value, type));
-            WriteAliases(new AliasFinder().Find(value, type));
+            WriteFile(name, writer => WriteAliases(WriteOne(writer, value, type).AliasesAt()));
         }
     }
 
@@ -39,13 +38,15 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         writer.WriteStartArray();
         foreach ((int index, object? item) in items.Index())
         {
-            WriteOne(writer, item, type);
-            aliases.AddRange(AliasFinder.FindInItem(item, type, index));
+            aliases.AddRange(WriteOne(writer, item, type).AliasesAt(index));
         }
 
         writer.WriteEndArray();
         WriteAliases([.. aliases]);
     });
+
+    // Otherwise the activity does not declare their folder as an output.
+    internal override bool MayAttach(Type type) => ValueContracts.MayHaveAttachments(type);
 
     internal override string AddArray(Array array)
     {
@@ -94,12 +95,13 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
     private static extern int Unlink(byte[] path);
 
     // A moved file keeps its old name until the end, because the result may name it again.
-    private void WriteOne(Utf8JsonWriter writer, object? value, Type type)
+    private WrittenValue WriteOne(Utf8JsonWriter writer, object? value, Type type)
     {
-        Write(writer, value, type);
+        WrittenValue written = Write(writer, value, type);
         _moved.ForEach(path => _ = Unlink(Encoding.UTF8.GetBytes($"{path}\0")));
         _moved.Clear();
         _folders.Clear();
+        return written;
     }
 
     private string Prepare(string attachment)

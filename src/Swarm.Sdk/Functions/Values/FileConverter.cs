@@ -1,18 +1,10 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
-
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>Sends a file as its path at the receiver. The sink makes it an input, an output or an attachment.</summary>
-internal sealed class FileConverter : JsonConverterFactory
+/// <summary>A file travels as its path at the receiver. The sink makes it an input, an output or an attachment.</summary>
+internal static class FileConverter
 {
     internal static IReadOnlyList<Type> Types { get; } =
         [typeof(FileInfo), typeof(UserFile), typeof(Output), typeof(Input), typeof(StepFile)];
-
-    public override bool CanConvert(Type typeToConvert) => Types.Contains(typeToConvert);
-
-    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
-        (JsonConverter)Activator.CreateInstance(typeof(Of<>).MakeGenericType(typeToConvert))!;
 
     /// <summary>The path of a file that a function has got.</summary>
     /// <exception cref="SwarmException">The file was named elsewhere, so nothing has staged it.</exception>
@@ -21,21 +13,15 @@ internal sealed class FileConverter : JsonConverterFactory
         "A file has a Path only inside a function that takes or captures it. Put the file into a variable outside the "
         + "function, and use that inside.");
 
-    private sealed class Of<T> : JsonConverter<T>
-        where T : notnull
+    /// <summary>The file at a path that a value names, as one of the <see cref="Types"/>.</summary>
+    internal static object Read(string name, Type type, ValueReader reader)
     {
-        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-        {
-            string path = ValueReader.Current.PathOf(reader.GetString()!);
-            ValueReader.Current.OnFile?.Invoke(path, typeof(T));
-            return (T)(typeof(T) == typeof(FileInfo) ? new FileInfo(path)
-                : typeof(T) == typeof(UserFile) ? new UserFile(path) { IsStaged = true }
-                : typeof(T) == typeof(Output) ? Output.At(path)
-                : typeof(T) == typeof(StepFile) ? StepFile.At(path)
-                : (object)new Input(path) { StagedPath = path });
-        }
-
-        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-            writer.WriteStringValue(ValueSink.Current.AddFile(value));
+        string path = reader.PathOf(name);
+        reader.OnFile?.Invoke(path, type);
+        return type == typeof(FileInfo) ? new FileInfo(path)
+            : type == typeof(UserFile) ? new UserFile(path) { IsStaged = true }
+            : type == typeof(Output) ? Output.At(path)
+            : type == typeof(StepFile) ? StepFile.At(path)
+            : (object)new Input(path) { StagedPath = path };
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -30,9 +31,8 @@ internal static class NpyFile
 
     private static readonly byte[] s_magic = [0x93, .. "NUMPY"u8, 1, 0];
 
-    internal static bool CanHold(Type element) => s_types.ContainsKey(element);
-
-    internal static int[] ShapeOf(Array array) => [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
+    /// <summary>Whether a type is an array of numbers, of any rank.</summary>
+    internal static bool Handles(Type type) => type.IsArray && s_types.ContainsKey(type.GetElementType()!);
 
     /// <summary>Passes the file's content on in pieces.</summary>
     internal static void Write(Array array, Action<ReadOnlySpan<byte>> append)
@@ -42,20 +42,21 @@ internal static class NpyFile
     }
 
     /// <exception cref="InvalidDataException">The file holds another array.</exception>
-    internal static Array Read<T>(string path, int[] shape)
+    internal static Array Read(string path, Type element, int[] shape)
     {
         using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
-        Array array = shape is [int length]
-            ? GC.AllocateUninitializedArray<T>(length) : Array.CreateInstance(typeof(T), shape);
+        Array array = shape is not [int length] ? Array.CreateInstance(element, shape)
+            : (Array)typeof(GC).GetMethod(nameof(GC.AllocateUninitializedArray))!.MakeGenericMethod(element)
+                .Invoke(null, BindingFlags.DoNotWrapExceptions, null, [length, false], null)!;
         byte[] expected = HeaderOf(array);
         byte[] header = new byte[expected.Length];
         file.ReadExactly(header);
         if (!header.AsSpan().SequenceEqual(expected))
         {
-            throw new InvalidDataException($"'{path}' is not an array of {typeof(T).Name} with the expected shape");
+            throw new InvalidDataException($"'{path}' is not an array of {element.Name} with the expected shape");
         }
 
-        HugePages.Advise(array, array.LongLength * Unsafe.SizeOf<T>());
+        HugePages.Advise(array, SizeOf(array));
         ForEachPiece(array, file.ReadExactly);
         return array;
     }
@@ -63,7 +64,7 @@ internal static class NpyFile
     /// <summary>Shows the memory of an array, which may be larger than a span.</summary>
     internal static void ForEachPiece(Array array, Action<Span<byte>> use)
     {
-        long size = array.LongLength * (s_types[array.GetType().GetElementType()!][^1] - '0');
+        long size = SizeOf(array);
         for (long at = 0; at < size; at += PieceBytes)
         {
             use(MemoryMarshal.CreateSpan(
@@ -72,10 +73,12 @@ internal static class NpyFile
         }
     }
 
+    private static long SizeOf(Array array) => array.LongLength * (s_types[array.GetType().GetElementType()!][^1] - '0');
+
     private static byte[] HeaderOf(Array array)
     {
-        string shape =
-            string.Concat(ShapeOf(array).Select(length => length.ToString("0','", CultureInfo.InvariantCulture)));
+        string shape = string.Concat(Enumerable.Range(0, array.Rank)
+            .Select(dimension => array.GetLength(dimension).ToString("0','", CultureInfo.InvariantCulture)));
         string text = $"{{'descr': '{s_types[array.GetType().GetElementType()!]}', 'fortran_order': False, "
             + $"'shape': ({shape})}}";
         int start = s_magic.Length + sizeof(ushort);

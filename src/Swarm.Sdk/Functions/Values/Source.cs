@@ -7,9 +7,17 @@ namespace Swarm.Sdk.Functions.Values;
 /// <summary>Says where a call finds a value, as a JSON object (docs/design/functions.md).</summary>
 internal static class Source
 {
-    /// <summary>The value itself, with what an <see cref="AliasFinder"/> has found in it.</summary>
-    internal static JsonObject OfJson(JsonNode? value, JsonNode[] aliases) =>
-        aliases is [] ? new() { ["json"] = value } : new() { ["json"] = value, ["aliases"] = new JsonArray(aliases) };
+    /// <summary>The value itself, with its aliases. Release 0.4.0 refuses a graph by the first property.</summary>
+    internal static JsonObject OfJson(JsonNode? value, JsonNode[] aliases, bool isGraph = false)
+    {
+        JsonObject source = isGraph ? new() { ["graph"] = true, ["json"] = value } : new() { ["json"] = value };
+        if (aliases.Length > 0)
+        {
+            source["aliases"] = new JsonArray(aliases);
+        }
+
+        return source;
+    }
 
     /// <summary>A bundled file with another source, which is too large for the log.</summary>
     internal static JsonObject OfBundled(string path) => new() { ["bundled"] = path };
@@ -29,8 +37,8 @@ internal static class Source
 
     internal static object? Read(JsonElement source, Type type, ValueReader reader) => First(source) switch
     {
-        ("json", var json) => reader.Aliases.Link(
-            reader.Read(json, type), type, source.TryGetProperty("aliases", out JsonElement all) ? all : default),
+        ("json" or "graph", _) => reader.Read(
+            source.GetProperty("json"), type, source.TryGetProperty("aliases", out JsonElement all) ? all : default),
         ("bundled", var path) => Read(Unbundle(path, reader), type, reader),
         ("result", var path) => reader.ReadResult(path.GetString()!, type),
         _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
@@ -56,7 +64,7 @@ internal static class Source
                 .Order(StringComparer.Ordinal)
                 .Select(part => $"{path.GetString()}/{Path.GetFileName(part)}/{ValueFiles.Value}")
                 .SelectMany(part => Cast(reader.ReadResult(part, item.MakeArrayType()))),
-            ("json" or "result", _) => Cast(Read(source, item.MakeArrayType(), reader)),
+            ("json" or "graph" or "result", _) => Cast(Read(source, item.MakeArrayType(), reader)),
             var (kind, _) =>
                 throw new InvalidDataException($"this release knows no '{kind}' source; upgrade Swarm here"),
         };

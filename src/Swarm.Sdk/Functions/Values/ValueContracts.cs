@@ -1,51 +1,33 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
+using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>
-/// Tells System.Text.Json how to send values so that nothing is lost: an object is all its fields, and a type that
-/// would arrive as something else is refused.
-/// </summary>
-internal sealed class ValueContracts : IJsonTypeInfoResolver
+/// <summary>What the declared type alone says about its values, before any function has run.</summary>
+internal static class ValueContracts
 {
+    /// <summary>How deep a plain value is nested at most.</summary>
     internal const int MaxDepth = 256;
 
-    private const string Remedy = "use numbers, strings, records, collections and files";
+    /// <summary>How deep any JSON is nested at most.</summary>
+    internal const int MaxJsonDepth = 1000;
 
+    // A generic type can have a field of an ever larger one.
+    private const int MaxTypeNameLength = 2000;
+
+    private static readonly ConcurrentDictionary<Type, UnsendableException?> s_refusals = [];
     private static readonly ConcurrentDictionary<Type, bool> s_mayHaveAttachments = [];
     private static readonly ConcurrentDictionary<Type, bool> s_mayHaveIdentity = [];
-    private static readonly ConcurrentDictionary<Type, bool> s_hasIdentity = [];
-    private static readonly ConcurrentDictionary<Type, PropertyInfo?> s_comparers = [];
-
-    private readonly DefaultJsonTypeInfoResolver _default = new();
-
-    internal static JsonSerializerOptions Options { get; } = new()
-    {
-        TypeInfoResolver = new ValueContracts(),
-        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        MaxDepth = MaxDepth,
-        Converters =
-        {
-            new TextConverter<string>(JsonMetadataServices.StringConverter!),
-            new TextConverter<char>(JsonMetadataServices.CharConverter),
-            new EnumConverter(),
-            new ArrayConverter(),
-            new FileConverter(),
-            new CodeConverter(),
-        },
-    };
+    private static readonly ConcurrentDictionary<Type, bool> s_mayHaveSubtypes = [];
 
     /// <summary>The options for JSON that is serialized already.</summary>
-    internal static JsonSerializerOptions TextOptions { get; } = new() { Encoder = Options.Encoder, MaxDepth = 1000 };
+    internal static JsonSerializerOptions TextOptions =>
+        field ??= new() { Encoder = WriterOptions.Encoder, MaxDepth = MaxJsonDepth };
 
-    internal static JsonWriterOptions WriterOptions => new() { Encoder = Options.Encoder };
+    internal static JsonWriterOptions WriterOptions => new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The type of what a function returns once it is awaited; <c>void</c> for nothing.</summary>
     /// <param name="function">The function.</param>
@@ -57,203 +39,119 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         var value => value,
     };
 
-    /// <exception cref="UnsendableException">The type or one of its parts cannot be sent.</exception>
-    internal static JsonTypeInfo Of(Type type) => Options.GetTypeInfo(type);
+    /// <summary>Whether all the parts that a type and its known subtypes declare can be in a result.</summary>
+    internal static bool CanBeResult(Type type) => RefusalOf(type) is null;
 
-    /// <summary>Whether a value of a type can have large arrays, files or aliases.</summary>
+    /// <summary>Whether a result of a type can have large arrays, files or aliases.</summary>
     /// <exception cref="UnsendableException">It cannot be a result.</exception>
-    internal static bool MayHaveAttachments(Type type) => s_mayHaveAttachments.GetOrAdd(type, static one =>
-        PartsOf(one, []).Any(CodeConverter.Handles) ? throw ValueSink.OnlyForArguments()
-        : PartsOf(one, []).Any(IsSpecial) || ChildrenOf(one).Any(MayHaveIdentity));
+    /// <remarks>A host must give the same answer, so only the subtypes in a type's own assembly count.</remarks>
+    internal static bool MayHaveAttachments(Type type) => RefusalOf(type) is { } refusal
+        ? throw new UnsendableException(refusal.Reason, refusal.Remedy)
+        : s_mayHaveAttachments.GetOrAdd(type, static one => MayHaveAliases(Shape.Of(one))
+            || Reach(one, NearSubtypesOf).Keys.Any(part => part.Kind == ShapeKind.File || part.IsOpen
+                || NpyFile.Handles(part.Type) || (part.Type.IsAbstract && part.IsOfPackage)));
 
-    /// <summary>Whether <c>==</c> tells an object of a type from its copy.</summary>
-    internal static bool HasIdentity(Type type) => s_hasIdentity.GetOrAdd(type, static one =>
-        !one.IsValueType && (one.IsArray || FileConverter.Types.Contains(one) || Of(one).Kind != JsonTypeInfoKind.None)
-        && one.GetMember("op_Equality", BindingFlags.Public | BindingFlags.Static | BindingFlags.FlattenHierarchy)
-            is []);
+    /// <summary>Whether a value of a type can be or hold an object that <c>==</c> tells from its copy.</summary>
+    /// <remarks>Aliases number the values of a call for which this is true, so it must not change.</remarks>
+    internal static bool MayHaveIdentity(Type type) => s_mayHaveIdentity.GetOrAdd(type, static whole =>
+        Reach(whole, part => NearSubtypesOf(part).Where(one => one is { IsFramework: false, Type.IsGenericType: false }))
+            .Keys.Any(part => part.EqualsByIdentity || part.Kind == ShapeKind.Refused));
 
-    /// <summary>Whether a value of a type can be or hold such an object.</summary>
-    internal static bool MayHaveIdentity(Type type) => s_mayHaveIdentity.GetOrAdd(type, static one =>
-    {
-        try
-        {
-            return PartsOf(one, []).Any(HasIdentity);
-        }
-        catch (UnsendableException)
-        {
-            // A derived type cannot be sent, but a value need not have that one.
-            return true;
-        }
-    });
-
-    public JsonTypeInfo GetTypeInfo(Type type, JsonSerializerOptions options)
-    {
-        if (type.IsPointer || type.IsByRef || type.IsByRefLike || type.IsFunctionPointer || type == typeof(object))
-        {
-            throw Refusal(type, "declare the type that it has");
-        }
-
-        // Their fields are only their first elements.
-        if (type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute))
-            || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(System.Numerics.Vector<>)))
-        {
-            throw Refusal(type, "use an array");
-        }
-
-        JsonTypeInfo blank = JsonTypeInfo.CreateJsonTypeInfo(type, options);
-        bool isFramework = type.Namespace?.Split('.')[0] is "System" or "Microsoft" || type.IsArray;
-        return IsSpecial(type) ? blank
-            : type.Assembly == typeof(Campaign).Assembly ? throw Refusal(type, RemedyForSdk(type))
-            : blank.Kind == JsonTypeInfoKind.None || type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
-                || Nullable.GetUnderlyingType(type) is not null ? OfScalar(_default.GetTypeInfo(type, options))
-            : blank.Kind == JsonTypeInfoKind.Object && (!isFramework || IsPlainData(type)) ? OfObject(blank)
-            : blank.Kind != JsonTypeInfoKind.Object && isFramework ? OfCollection(_default.GetTypeInfo(type, options))
-            : throw Refusal(type, isFramework ? "create it inside the function" : "hold its items in a List");
-    }
-
-    private static bool IsSpecial(Type type) =>
-        ArrayConverter.Handles(type) || FileConverter.Types.Contains(type) || CodeConverter.Handles(type);
-
-    private static bool IsPlainData(Type type) => type.IsAssignableTo(typeof(ITuple)) && !type.IsInterface
-        || type == typeof(Range) || type == typeof(Index) || (type.IsValueType && type.Namespace == "System.Numerics")
-        || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>));
-
-    private static IEnumerable<Type> PartsOf(Type type, HashSet<Type> seen) =>
-        !seen.Add(type) ? [] : [type, .. ChildrenOf(type).SelectMany(part => PartsOf(part, seen))];
-
-    private static IEnumerable<Type> ChildrenOf(Type type) =>
-        Of(type).Properties.Select(property => property.PropertyType).Append(Of(type).ElementType).OfType<Type>()
-            .Concat(Of(type).PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []);
-
-    private static JsonTypeInfo OfScalar(JsonTypeInfo info) =>
-        info.Converter.GetType().Name.StartsWith("Unsupported", StringComparison.Ordinal)
-            ? throw Refusal(info.Type, Remedy) : info;
-
-    private static JsonTypeInfo OfCollection(JsonTypeInfo info)
-    {
-        if (info.KeyType is { } key && Of(key).Kind != JsonTypeInfoKind.None)
-        {
-            throw Refusal(info.Type, "use strings or numbers as its keys, or a list of pairs");
-        }
-
-        // The serializer reverses a stack, and cannot create some collections.
-        if (info.Type.Name.Contains("Stack", StringComparison.Ordinal) || !CanCreate(info.Type))
-        {
-            throw Refusal(info.Type, "use an array, a List, a HashSet or a Dictionary");
-        }
-
-        info.OnSerializing = RequireDefaultComparer;
-        info.OnSerializing += collection => _ = ArrivesAlike(collection, info.Type) ? collection
-            : throw new UnsendableException(
-                $"its {NameOf(collection.GetType())} would arrive as another {NameOf(info.Type)}",
-                "declare the type that it has");
-        return info;
-    }
-
-    // An interface arrives as a List, a HashSet or a Dictionary, which shows once an item is added.
-    private static bool ArrivesAlike(object collection, Type declared) => declared.Name switch
-    {
-        "IDictionary`2" or "ISet`1" => !IsSorted(collection),
-        "ICollection`1" => collection is System.Collections.IList,
-        _ => declared.IsInterface || declared.IsArray || collection.GetType() == declared,
-    };
-
-    // The element's own contract may be in the making, so the probe uses one that needs none.
-    private static bool CanCreate(Type collection)
-    {
-        try
-        {
-            Type probe = collection.IsArray ? typeof(int[]) : !collection.IsGenericType ? typeof(void)
-                : collection.GetGenericTypeDefinition().MakeGenericType(
-                    [.. collection.GenericTypeArguments.Select(_ => typeof(int))]);
-            return probe == typeof(int[]) || probe == typeof(List<int>) || JsonSerializer.Deserialize(
-                JsonSerializerOptions.Default.GetTypeInfo(probe).KeyType is null ? "[]" : "{}", probe) is not null;
-        }
-        catch (Exception unfit) when (unfit is NotSupportedException or ArgumentException)
-        {
-            return false;
-        }
-    }
-
-    private static void RequireDefaultComparer(object collection)
-    {
-        // A view searches with the comparer of the collection that it shows.
-        if (collection.GetType() is { Name: "ReadOnlyDictionary`2" or "ReadOnlySet`1" or "KeyCollection" } view)
-        {
-            foreach (System.Collections.IEnumerable shown in view
-                .GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
-                .Where(field => field.FieldType.DeclaringType != view.GetGenericTypeDefinition())
-                .Select(field => field.GetValue(collection)).OfType<System.Collections.IEnumerable>())
-            {
-                RequireDefaultComparer(shown);
-            }
-        }
-
-        object? comparer = s_comparers
-            .GetOrAdd(collection.GetType(), type => type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer"))
-            ?.GetValue(collection);
-        bool isDefault = comparer is null || (comparer == StringComparer.Ordinal && !IsSorted(collection))
-            || comparer.GetType().BaseType?.GetProperty("Default")?.GetValue(null) == comparer;
-        if (!isDefault)
-        {
-            throw new UnsendableException(
-                $"its {NameOf(collection.GetType())} would lose its comparer", "create it inside the function");
-        }
-    }
-
-    private static bool IsSorted(object items) => items.GetType().Name.Contains("Sorted", StringComparison.Ordinal);
-
-    private static JsonTypeInfo OfObject(JsonTypeInfo info)
-    {
-        Type type = info.Type;
-        const BindingFlags Own =
-            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-        for (Type? level = type; level is not null; level = level.BaseType)
-        {
-            foreach (FieldInfo field in level.GetFields(Own))
-            {
-                string name = SourceNameOf(field);
-                JsonPropertyInfo property = info.CreateJsonPropertyInfo(
-                    field.FieldType.IsPointer ? throw Refusal(type, Remedy) : field.FieldType,
-                    info.Properties.Any(other => other.Name == name) ? $"{level.Name}.{field.Name}" : name);
-                (property.Get, property.Set) = (field.GetValue, field.SetValue);
-                info.Properties.Add(property);
-            }
-        }
-
-        info.CreateObject = type.IsAbstract ? null : () => RuntimeHelpers.GetUninitializedObject(type);
-        info.OnSerializing = value => _ = value.GetType() == type ? value : throw new UnsendableException(
-            $"its {NameOf(value.GetType())} would arrive as a {NameOf(type)}", "declare the type that it has");
-        foreach (Type derived in type.IsSealed ? [] : type.Assembly.GetTypes().Where(
-            other => other != type && other is { IsAbstract: false, ContainsGenericParameters: false }
-                && other.IsAssignableTo(type)))
-        {
-            // A type that is not listed falls back to this one, which refuses it by name.
-            info.PolymorphismOptions ??=
-                new() { UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType };
-            info.PolymorphismOptions.DerivedTypes.Add(new JsonDerivedType(derived, derived.FullName!));
-        }
-
-        return info;
-    }
+    /// <summary>Whether a value of a type can hold a type that its declaration does not lead to.</summary>
+    internal static bool MayHaveSubtypes(Type type) => s_mayHaveSubtypes.GetOrAdd(type, static one =>
+        Reach(one, _ => []).Keys.Any(part => !part.IsLeaf && !part.Type.IsSealed));
 
     /// <summary>The name of the property, parameter or variable that the compiler made a field for.</summary>
     internal static string SourceNameOf(FieldInfo field) =>
         field.Name is ['<', not '>', ..] ? field.Name[1..field.Name.IndexOf('>')] : field.Name;
 
-    private static string NameOf(Type type) => !type.IsGenericType ? type.Name
-        : $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(NameOf))}>";
+    private static UnsendableException? RefusalOf(Type type) => s_refusals.GetOrAdd(type, static one =>
+    {
+        Dictionary<Shape, Shape?> holders = Reach(one, part => SubtypesOf(
+            part, TypeNames.Sent.Where(CodeBundle.IsOwn).Append(part.Type.Assembly).Distinct()));
+        Shape? refused =
+            holders.Keys.FirstOrDefault(part => part.Kind is ShapeKind.Refused or ShapeKind.Future or ShapeKind.Function);
+        return refused is null ? null : Refusals.Of(refused, HoldersOf(refused));
 
-    private static string RemedyForSdk(Type type) =>
-        type == typeof(Activity) ? "write 'var file = activity.Output;' before the step, and use file.Path in it"
-        : type == typeof(FileItem) ? "pass item.Content, or item.Name"
-        : type == typeof(LineItem) ? "pass item.Text, or one column"
-        : type == typeof(SampleRow) || type == typeof(SampleSheet) ? "pass the cells and files of a row in a record"
-        : type == typeof(Campaign) ? "read its parameters into variables outside the function"
-        : Remedy;
+        IEnumerable<Shape> HoldersOf(Shape part) => holders[part] is { } holder ? [holder, .. HoldersOf(holder)] : [];
+    });
 
-    private static UnsendableException Refusal(Type type, string remedy) => new(
-        $"the type {NameOf(type)} cannot be sent",
-        type == typeof(Task) ? "return a value from the function"
-        : type.Namespace == typeof(Task).Namespace ? "await it in a lambda: async () => await F(x.Value)" : remedy);
+    // Each shape that a value can have, with the first one that holds it.
+    private static Dictionary<Shape, Shape?> Reach(Type type, Func<Shape, IEnumerable<Shape>> subtypesOf)
+    {
+        Dictionary<Shape, Shape?> holders = new() { [Shape.Of(type)] = null };
+        Queue<Shape> open = new(holders.Keys);
+        while (open.TryDequeue(out Shape? holder))
+        {
+            foreach (Shape part in holder.Parts.Concat(subtypesOf(holder)).Where(IsFinite))
+            {
+                if (holders.TryAdd(part, holder))
+                {
+                    open.Enqueue(part);
+                }
+            }
+        }
+
+        return holders;
+    }
+
+    private static bool IsFinite(Shape shape) => !shape.Type.IsGenericType || $"{shape.Type}".Length < MaxTypeNameLength;
+
+    // One object needs two places for that: two fields, or the items of a collection. The whole value is no such place.
+    private static bool MayHaveAliases(Shape whole)
+    {
+        Dictionary<Shape, bool> isRepeated = [];
+        foreach (Shape one in NearSubtypesOf(whole).Append(whole))
+        {
+            VisitParts(one, isMany: false);
+        }
+
+        Shape[] places = [.. isRepeated.Keys.Where(one => one.HasIdentity)];
+        return places.Any(one => isRepeated[one] || places.Any(other => other != one
+            && (one.Type.IsAssignableTo(other.Type) || (one.Type.IsInterface && other.Type.IsInterface))));
+
+        void VisitParts(Shape holder, bool isMany)
+        {
+            foreach (Shape part in holder.Parts.Where(IsFinite).SelectMany(one => NearSubtypesOf(one).Append(one)))
+            {
+                if (!isRepeated.GetValueOrDefault(part))
+                {
+                    VisitParts(
+                        part, isRepeated[part] = isMany || holder.Recipe is not null || isRepeated.ContainsKey(part));
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<Shape> NearSubtypesOf(Shape shape) => SubtypesOf(shape, [shape.Type.Assembly]);
+
+    private static IEnumerable<Shape> SubtypesOf(Shape shape, IEnumerable<Assembly> assemblies) =>
+        shape is not { Kind: ShapeKind.Object, IsFramework: false, Type.IsSealed: false } ? []
+        : from candidate in assemblies.SelectMany(TypeNames.TypesIn)
+          where !candidate.IsAbstract
+          let subtype = candidate.IsGenericTypeDefinition ? Close(candidate, shape.Type) : candidate
+          where subtype == typeof(object) || (subtype != shape.Type && shape.Type.IsAssignableFrom(subtype))
+          select Shape.Of(subtype);
+
+    // The arguments that the base type does not decide could be any, for which object stands.
+    private static Type? Close(Type generic, Type declared)
+    {
+        if (Shape.Levels(generic).Concat(generic.GetInterfaces()).FirstOrDefault(declared.HasSameMetadataDefinitionAs)
+            is not { } inherited)
+        {
+            return null;
+        }
+
+        try
+        {
+            return generic.MakeGenericType(Array.ConvertAll(generic.GetGenericArguments(), parameter =>
+                Array.IndexOf(inherited.GetGenericArguments(), parameter) is var at and >= 0
+                    ? declared.GenericTypeArguments[at] : typeof(object)));
+        }
+        catch (ArgumentException)
+        {
+            // The arguments do not meet its constraints.
+            return typeof(object);
+        }
+    }
 }

@@ -9,7 +9,7 @@ internal static class ValueFiles
     /// <inheritdoc cref="FunctionCalls.Attachments"/>
     internal const string Attachments = FunctionCalls.Attachments;
 
-    /// <summary>What an <see cref="AliasFinder"/> has found in a result; absent for nothing.</summary>
+    /// <summary>The aliases of a result; absent if it has none.</summary>
     internal const string Aliases = $"{Attachments}/aliases.json";
 
     /// <summary>The folder into which a list is split. Part 7 is <c>7/7.json</c>, beside its attachments.</summary>

@@ -11,6 +11,8 @@ internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
     private byte[] _buffer = new byte[4096];
     private bool _isData = true;
 
+    internal override bool IsRead => false;
+
     public void Advance(int count) => _hash.AddBytes(_buffer.AsSpan(0, count));
 
     public Memory<byte> GetMemory(int sizeHint = 0) =>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Swarm.Sdk.Functions.Values;
@@ -5,14 +6,8 @@ namespace Swarm.Sdk.Functions.Values;
 /// <summary>Reads values whose paths start at one folder.</summary>
 internal sealed record ValueReader(string Folder)
 {
-    [ThreadStatic]
-    private static ValueReader? s_current;
-
-    /// <summary>The reader of the value that this thread is reading. Converters have no other context.</summary>
-    internal static ValueReader Current => s_current!;
-
     /// <summary>Makes a delegate of a type from its description; null where values hold no functions.</summary>
-    internal Func<JsonElement, Type, Delegate>? ReadFunction { get; init; }
+    internal Func<JsonElement, Type, ValueReader, Delegate>? ReadFunction { get; init; }
 
     /// <summary>Puts the item of a block in place of its placeholders in JSON text; null outside blocks.</summary>
     internal Func<string, string>? FillItem { get; init; }
@@ -32,19 +27,24 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Is told the path and the type of each file in a value; null for nobody.</summary>
     internal Action<string, Type>? OnFile { get; init; }
 
-    /// <exception cref="InvalidDataException">The path leaves the folder.</exception>
-    internal string PathOf(string path) => RefPath.IsPlain(path)
-        ? Path.Combine(Folder, path) : throw new InvalidDataException($"'{Printable.Of(path)}' is not a plain path");
+    /// <exception cref="InvalidDataException">The path leaves the folder, or there is none.</exception>
+    internal string PathOf(string path) => Folder.Length > 0 && RefPath.IsPlain(path) ? Path.Combine(Folder, path)
+        : throw new InvalidDataException($"'{Printable.Of(path)}' is not the path of one of the value's files");
 
-    internal object? Read(JsonElement json, Type type) => AsCurrent(() => json.Deserialize(ValueContracts.Of(type)));
+    /// <summary>Reads the next value of a call, with its aliases if there is an array of them.</summary>
+    internal object? Read(JsonElement json, Type type, JsonElement aliases = default)
+    {
+        JsonCursor cursor = new(JsonMarshal.GetRawUtf8Value(json));
+        return new GraphReader(this).Read(ref cursor, type, aliases);
+    }
 
     /// <summary>Reads a result whose attachments are in the folder, which is empty text for none.</summary>
     internal object? Read(Stream json, Type type)
     {
-        object? value = AsCurrent(() => JsonSerializer.Deserialize(json, ValueContracts.Of(type)));
-        string aliases = PathOf(ValueFiles.Aliases);
-        return Folder.Length == 0 || !File.Exists(aliases) ? value
-            : new AliasLinker().Link(value, type, JsonElement.Parse(File.ReadAllBytes(aliases)));
+        JsonElement aliases = Folder.Length > 0 && PathOf(ValueFiles.Aliases) is var path && File.Exists(path)
+            ? JsonElement.Parse(File.ReadAllBytes(path)) : default;
+        JsonCursor cursor = new(json);
+        return new GraphReader(new ValueReader(Folder) { OnFile = OnFile }).Read(ref cursor, type, aliases);
     }
 
     /// <summary>Reads a result, whose own paths start at the folder of its file.</summary>
@@ -63,17 +63,4 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Parses what the campaign's program has written.</summary>
     internal JsonElement Parse(string json) =>
         JsonElement.Parse(FillItem?.Invoke(json) ?? json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
-
-    private object? AsCurrent(Func<object?> read)
-    {
-        (ValueReader? outer, s_current) = (s_current, this);
-        try
-        {
-            return read();
-        }
-        finally
-        {
-            s_current = outer;
-        }
-    }
 }

@@ -6,36 +6,29 @@ namespace Swarm.Sdk.Functions.Values;
 /// <summary>Takes the parts of a value that are not JSON: large arrays, files, futures and functions.</summary>
 internal abstract class ValueSink
 {
-    [ThreadStatic]
-    private static ValueSink? s_current;
+    /// <summary>Whether a reader will get the JSON, as opposed to a hash.</summary>
+    internal virtual bool IsRead => true;
 
-    /// <summary>The sink of the value that this thread is writing. Converters have no other context.</summary>
-    internal static ValueSink Current => s_current!;
-
+    /// <param name="writer">Receives the JSON.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="type">Its declared type.</param>
+    /// <param name="objects">Knows the objects in earlier values of the call; null if there are none.</param>
     /// <exception cref="UnsendableException">The value would not arrive as it is.</exception>
-    internal void Write(Utf8JsonWriter writer, object? value, Type type)
+    internal WrittenValue Write(Utf8JsonWriter writer, object? value, Type type, AliasFinder? objects = null)
     {
-        (ValueSink? outer, s_current) = (s_current, this);
-        try
-        {
-            JsonSerializer.Serialize(writer, value, ValueContracts.Of(type));
-        }
-        catch (JsonException cycle)
-        {
-            throw new UnsendableException(
-                $"it refers to itself, or is nested more than {ValueContracts.MaxDepth} levels deep",
-                "use indexes in place of references",
-                cycle);
-        }
-        catch (ArgumentException large) when (large.Message.StartsWith("The JSON value of", StringComparison.Ordinal))
-        {
-            throw new UnsendableException("a string has more than 166 million characters", "use a file", large);
-        }
-        finally
-        {
-            s_current = outer;
-        }
+        WrittenValue written = new(type) { IsGraph = !IsRead };
+        new GraphWriter(writer, this, objects ?? new(), written).Write(value);
+        return written;
     }
+
+    /// <summary>Whether a value of a declared type can have large arrays and files beside its JSON.</summary>
+    internal virtual bool MayAttach(Type type) => true;
+
+    /// <summary>Whether a value of a declared type can have aliases beside its JSON.</summary>
+    internal virtual bool MayAlias(Type type) => MayAttach(type);
+
+    /// <summary>Returns the name of the type of a part, which is not the declared one.</summary>
+    internal virtual string AddType(Type type) => TypeNames.InValue(type);
 
     /// <summary>Stores a large array, and returns the path of its file.</summary>
     internal abstract string AddArray(Array array);
