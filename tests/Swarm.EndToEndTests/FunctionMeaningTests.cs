@@ -9,6 +9,82 @@ public sealed class FunctionMeaningTests
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
+    public async Task Small_programs_give_what_they_give_when_they_are_called_directly()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            using System.Collections.Concurrent;
+            using System.Numerics;
+            using System.Text.RegularExpressions;
+            Environment.SetEnvironmentVariable("TZ", "Europe/Berlin");
+            TimeZoneInfo.ClearCachedData();
+            var c = new Swarm.Sdk.Campaign("direct");
+            List<Func<Task>> checks = [];
+            string[] words = ["to", "be", "To", "or", "not"];
+            Check("date", () => new DateTime(2027, 1, 4, 0, 0, 0, DateTimeKind.Local), d => $"{d:s} {d.Kind}");
+            Check("counts", () => words.CountBy(w => w, StringComparer.OrdinalIgnoreCase)
+                .ToDictionary(StringComparer.OrdinalIgnoreCase), all => $"{all["TO"]}");
+            Check("grid", () => new Dictionary<(int, int), double[]> { [(1, 2)] = new double[5000] },
+                all => $"{all[(1, 2)].Length}");
+            Check("groups", () => words.GroupBy(w => w.Length), all => string.Concat(all.Select(g => g.Key + g.Last())));
+            Check("lookup", () => words.ToLookup(w => w, new ByLength()), all => string.Concat(all["xx"]));
+            Check("sorted", () => words.OrderBy(w => w.Length).Select(w => new { w, w.Length }).ToList(),
+                all => string.Concat(all));
+            Check("row", () => new Dictionary<string, object?> { ["a"] = 1L, ["b"] = new Leaf<double>(2), ["c"] = null },
+                row => string.Concat(row.Values.Select(one => $"{one?.GetType()} {one}")));
+            Check<Tree>("tree", () => new Fork(new Leaf<int>(1), new Leaf<string>("a")), tree => $"{tree}");
+            Check("ring", () => { Node a = new(), b = new(); a.Next.Add(b); b.Next.Add(a); return a; },
+                a => $"{a.Next.Single().Next.Contains(a)}");
+            Check("heap", () => new PriorityQueue<string, int>(words.Select(w => (w, -w.Length))), all => all.Peek());
+            Check("shared", () => new ConcurrentDictionary<BigInteger, Stack<int>> { [5] = new([1, 2]) },
+                all => $"{all[5].Peek()}");
+            Check("pattern", () => new Regex("^t", RegexOptions.IgnoreCase), rule => $"{words.Count(rule.IsMatch)}");
+            Check("constant", () => Node.None, node => $"{node == Node.None}");
+            Check("large", () => { Node a = new() { Data = new double[9000] }; a.Next.Add(a); return a; },
+                a => $"{a.Data.Length} {a.Next.Contains(a)}");
+            await c.DispatchAsync();
+            await Task.WhenAll(checks.Select(check => check()));
+
+            void Check<T>(string name, Func<T> make, Func<T, string> use)
+            {
+                T value = make();
+                var made = c.Step($"{name}-make").Call(make);
+                var passed = c.Step($"{name}-pass").Call(use, made).Configure(a => a.Env("TZ", "America/Lima"));
+                var given = c.Step($"{name}-give").Call(use, value);
+                var captured = c.Step($"{name}-capture").Map([1, 2], _ => use(value));
+                var mapped = c.Step($"{name}-map").Map([1, 2], _ => make());
+                var each = c.Step($"{name}-each").Map(mapped, use);
+                checks.Add(async () =>
+                {
+                    string[] all = [use(await made), await passed, await given, .. await captured, .. await each];
+                    Console.WriteLine(all.All(use(value).Equals) ? "= same" : $"= {name}: {string.Join(", ", all)}");
+                });
+            }
+
+            abstract record Tree;
+            record Leaf<T>(T Value) : Tree;
+            record Fork(Tree Left, Tree Right) : Tree;
+            class Node
+            {
+                public static readonly Node None = new();
+                public HashSet<Node> Next = [];
+                public double[] Data = [];
+            }
+            class ByLength : IEqualityComparer<string>
+            {
+                public bool Equals(string? a, string? b) => a?.Length == b?.Length;
+                public int GetHashCode(string one) => one.Length;
+            }
+            """, "--local");
+
+        result.AssertSuccess();
+        Assert.Equal(Enumerable.Repeat("= same", 14), LinesOf(result));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Objects_keep_their_identity_and_files_their_folder_and_their_disk_blocks()
     {
         await using TestHome home = new();
@@ -79,7 +155,7 @@ public sealed class FunctionMeaningTests
 
         result.AssertSuccess();
         Assert.Equal(
-            [.. Enumerable.Repeat("= 2027-01-04T00:00:00 2027-01-03T13:30:00 2027-07-04T00:00:00", 3), "= 13"],
+            [.. Enumerable.Repeat("= 2027-01-04T00:00:00 2027-01-03T13:30:00 2027-07-04T00:00:00", 3), "= 0"],
             LinesOf(result));
     }
 

@@ -159,8 +159,9 @@ internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFind
                 _isInAlias = true;
             }
         }
-        else if (!_isInAlias && value is not Array { LongLength: 0 })
+        else if (!_isInAlias && value is not Array { LongLength: 0, Rank: 1 })
         {
+            // Empty vectors are left out, because the compiler makes every [] the same object.
             objects.Add(value, place);
         }
 

@@ -133,7 +133,7 @@ internal sealed class Shape
         || IsView(type)
         || (type.IsPublic && type.Name is "Object" or "ValueType" or "Enum" or "Array" or "IComparable"
             or "IComparable`1" or "IEquatable`1" or "IFormattable" or "IConvertible" or "KeyValuePair`2" or "Range"
-            or "Index" or "ArraySegment`1" or "DBNull");
+            or "Index" or "ArraySegment`1");
 
     private static bool IsView(Type type) =>
         type.Namespace is "System.Collections.Generic" or "System.Collections.ObjectModel"

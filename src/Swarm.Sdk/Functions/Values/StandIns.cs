@@ -30,6 +30,7 @@ internal static class StandIns
         nameof(Regex) => typeof(Expression),
         nameof(BitArray) => typeof(Bits),
         nameof(TimeZoneInfo) => typeof(Zone),
+        nameof(DBNull) => typeof(NoValue),
         nameof(Lock) => typeof(FreeLock),
         _ => null,
     };
@@ -141,12 +142,19 @@ internal static class StandIns
                 ? TimeZoneInfo.Local : sent;
     }
 
+    private readonly struct NoValue : IStandIn
+    {
+        public NoValue(DBNull original) => ArgumentNullException.ThrowIfNull(original);
+
+        public object Restore() => DBNull.Value;
+    }
+
+#pragma warning disable CS9216 // It is stored in a field of its own type.
     private readonly struct FreeLock : IStandIn
     {
         public FreeLock(Lock original) => ArgumentNullException.ThrowIfNull(original);
 
-#pragma warning disable CS9216 // It is stored in a field of its own type.
         public object Restore() => new Lock();
-#pragma warning restore CS9216
     }
+#pragma warning restore CS9216
 }

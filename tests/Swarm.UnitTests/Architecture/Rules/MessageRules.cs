@@ -17,7 +17,7 @@ internal static partial class MessageRules
 
         // The errors of libraries, and the output of other programs, which have no typed form.
         "Agent/Rpc/ServerErrorInterceptor", "Agent/Workers/Allocations/GroupRemedies", "Cli/Configuration/YamlSettings",
-        "Cli/DeniedAccess", "Sdk/Functions/Values/ValueSink",
+        "Cli/DeniedAccess",
 
         // These only choose how to print an error that is not about an attempt.
         "Agent/Security/Trust/CertificateMonitor", "Cli/Local/LocalLease", "Cli/Local/ServeCommand",

@@ -47,7 +47,7 @@ public sealed class ClosureTests
         Assert.Contains("captures itself", ProblemOf(recursive));
         Assert.Contains("calls Out, Result or Log", ProblemOf(() => Out("x").Path));
         Assert.Contains("names Trigger.File", ProblemOf(() => Trigger.File.Path));
-        Assert.Equal("its result: the type Object cannot be sent", ProblemOf(() => new object()));
+        Assert.Equal("its result: the type Random cannot be sent", ProblemOf(() => new Random()));
     }
 
     [Fact]
@@ -111,10 +111,9 @@ public sealed class ClosureTests
     {
         CallDraft call = Draft(function);
         Assert.Empty(call.Problems);
-        ValueReader? reader = null;
-        reader = new("")
+        ValueReader reader = new("")
         {
-            ReadFunction = (json, type) => Closures.Create(json, type, name => Type.GetType(name)!, reader!),
+            ReadFunction = (json, type, values) => Closures.Create(json, type, name => Type.GetType(name)!, values),
         };
         return (T)Source.Read(JsonElement.Parse(call.Function.Source.ToJsonString()), typeof(T), reader)!;
     }

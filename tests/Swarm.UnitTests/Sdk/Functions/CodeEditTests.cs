@@ -192,6 +192,43 @@ public sealed partial class CodeEditTests : IDisposable
     }
 
     [Theory]
+    [InlineData("object", "new Rule()")]
+    [InlineData("Base", "new Derived<Rule>(new())")]
+    [InlineData("HashSet<int>", "new HashSet<int>(new Rule())")]
+    [InlineData("IEnumerable<int>", "new HashSet<int>(new Rule())")]
+    [InlineData("ILookup<int, int>", "new[] { 1 }.ToLookup(n => n, new Rule())")]
+    [InlineData("IReadOnlyDictionary<int, int>", "new Dictionary<int, int>(new Rule())")]
+    [InlineData("System.Collections.Frozen.FrozenSet<int>", "[]")]
+    [InlineData("Package.Holder<int>", "new Package.Ruled<int> { Rule = new Rule() }")]
+    public async Task The_key_covers_a_type_that_only_a_value_names(string type, string value)
+    {
+        string statements = $$"""
+            _ = c.Step("use").Call(one => one is null, c.Step("make").Call(Make));
+            static {{type}} Make() => {{value}};
+            """;
+        const string Declared = """
+            record Base;
+            record Derived<T>(T Value) : Base;
+            class Rule : IEqualityComparer<int>
+            {
+                public bool Equals(int a, int b) => a == b;
+                public int GetHashCode(int a) => 10;
+            }
+            """;
+        const string Library = """
+            namespace Package;
+            public abstract class Holder<T>;
+            public class Ruled<T> : Holder<T> { public object? Rule; }
+            """;
+
+        Assert.NotEqual(await CodeOfAsync(Declared), await CodeOfAsync(Declared.Replace("10", "20")));
+
+        async Task<string> CodeOfAsync(string types) => CallKey.Of(
+            (await _programs.Run(statements, types, Library).Campaign.FreezeAsync(default))
+            .Graph.Activities.Single(spec => spec.Name == "use"))!.Code;
+    }
+
+    [Theory]
     [InlineData("=> 10", "=> 20", true)]
     [InlineData("class Rule", "class Other : Package.IRule { public int Get() => 5; } class Rule", true)]
     [InlineData("n + 1", "n + 2", false)]

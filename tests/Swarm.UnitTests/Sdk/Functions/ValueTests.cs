@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Numerics;
+using System.Text.Json;
+using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Hosting;
 using Swarm.Sdk.Functions.Values;
 using Xunit;
@@ -51,15 +53,15 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
-    public void Half_of_a_character_is_refused()
+    public void Half_of_a_character_arrives()
     {
         const string Whole = "a😀😀";
 
         Assert.Equal([Whole], Send(new Dictionary<string, char> { [Whole] = 'ü' }).Keys);
-        Assert.Contains("half of a character (U+D83D)", Refusal(Whole[..4]));
-        Assert.Contains("half of a character", Refusal(new Dictionary<string, int> { [Whole[2..]] = 1 }));
-        Assert.Contains("half of a character", Refusal(Whole.ToList()));
-        Assert.Contains("half of a character", Refusal(Whole.ToCharArray()));
+        Assert.Equal(Whole[..4], Send(Whole[..4]));
+        Assert.Equal([Whole[2..]], Send(new Dictionary<string, int> { [Whole[2..]] = 1 }).Keys);
+        Assert.Equal(Whole.ToList(), Send(Whole.ToList()));
+        Assert.Equal(Whole.ToCharArray(), Send(Whole.ToCharArray()));
     }
 
     [Fact]
@@ -118,8 +120,9 @@ public sealed class ValueTests : IDisposable
             .Select(node => nodes.IndexOf(node))]);
         Assert.Same(edges["x"].Weights, edges["y"].Weights);
         Assert.NotSame(nodes[0], nodes[2]);
-        Assert.Contains("would arrive as two", Refusal((a, new HashSet<Node> { a })));
-        Assert.Contains("Node.End", Refusal(new Node { Next = Node.End }));
+        (a, HashSet<Node> set) = Send((a, new HashSet<Node> { a }));
+        Assert.Same(a, Assert.Single(set));
+        Assert.Same(Node.End, Send(new Node { Next = Node.End }).Next);
     }
 
     [Fact]
@@ -165,37 +168,117 @@ public sealed class ValueTests : IDisposable
     [Fact]
     public void What_would_arrive_as_something_else_is_refused()
     {
-        Node cycle = new();
-        cycle.Next = cycle;
-
-        Assert.Contains("Object", Refusal<List<object>>([1]));
         Assert.Contains("Random", Refusal((1, new Random())));
-        Assert.Contains("Stack<Int32>", Refusal(new Stack<int>()));
-        Assert.Contains("comparer", Refusal(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase)));
-        Assert.Contains("comparer", Refusal(new SortedSet<string>(StringComparer.Ordinal)));
-        Assert.Contains("as another", Refusal<IDictionary<int, int>>(new SortedDictionary<int, int>()));
-        Assert.Contains("as another", Refusal<ICollection<int>>(new HashSet<int>()));
-        Assert.Contains("as another", Refusal<List<int>>(new Named()));
+        Assert.Contains("Random", Refusal<List<object>>([new Random()]));
         Assert.Contains("Pair", Refusal(default(Pair)));
-        Assert.Contains("comparer", Refusal<IReadOnlyDictionary<string, int>>(
-            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly()));
-        Assert.Contains("comparer", Refusal<IEnumerable<string>>(
-            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).Keys));
-        Assert.Contains("comparer", Refusal<IEnumerable<string>>(
-            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly().Keys));
         Assert.Contains("Vector<Int32>", Refusal(Vector<int>.One));
-        Assert.Contains("keys", Refusal(new Dictionary<(int, int), int>()));
-        Assert.Contains("Named", Refusal(new Named()));
-        Assert.Contains("refers to itself", Refusal(cycle));
-        Assert.Contains("would arrive as a Circle", Refusal<Circle>(new Tagged<int>(1)));
         Assert.Contains("function", Refusal<Func<int>>(() => 1));
+    }
+
+    [Fact]
+    public void Collections_keep_their_types_and_comparers()
+    {
+        Dictionary<string, int> map = new(StringComparer.OrdinalIgnoreCase) { ["a"] = 1 };
+
+        Assert.Equal(1, Send(map)["A"]);
+        Assert.Equal(1, Send<IReadOnlyDictionary<string, int>>(map.AsReadOnly())["A"]);
+        Assert.True(Send<IEnumerable<string>>(map.Keys).Contains("A"));
+        Assert.True(Send<IEnumerable<string>>(map.AsReadOnly().Keys).Contains("A"));
+        Assert.Equal([1], Send(map.ToLookup(one => one.Key, one => one.Value, map.Comparer))["A"]);
+        Assert.Same(StringComparer.Ordinal, Send(new SortedSet<string>(StringComparer.Ordinal)).Comparer);
+        Assert.IsType<SortedDictionary<int, int>>(Send<IDictionary<int, int>>(new SortedDictionary<int, int>()));
+        Assert.IsType<HashSet<int>>(Send<ICollection<int>>(new HashSet<int>()));
+        Assert.Equal([1], Assert.IsType<Named>(Send<List<int>>(new Named { 1 })));
+        Assert.Equal(new Tagged<int>(1), Send<Circle>(new Tagged<int>(1)));
+        Assert.Same(DBNull.Value, Send<object>(DBNull.Value));
+    }
+
+    [Fact]
+    public void A_long_ring_arrives()
+    {
+        Node[] ring = [.. Enumerable.Range(0, 50_000).Select(_ => new Node())];
+        for (int i = 0; i < ring.Length; i++)
+        {
+            ring[i].Next = ring[(i + 1) % ring.Length];
+        }
+
+        Node first = Send(ring[0]);
+
+        int length = 1;
+        for (Node next = first.Next!; next != first; next = next.Next!)
+        {
+            length++;
+        }
+
+        Assert.Equal(ring.Length, length);
+    }
+
+    [Fact]
+    public void A_plain_value_is_plain_JSON()
+    {
+        Send((new Dictionary<string, Circle[]> { ["a"] = [new(1.5)] }, DayOfWeek.Monday, new List<object> { 1, "b" }));
+
+        Assert.Equal(
+            """{"Item1":{"a":[{"Radius":1.5}]},"Item2":"Monday","Item3":[1,"b"]}""",
+            File.ReadAllText(Path.Combine(_folder, ValueFiles.Value)).TrimEnd());
+    }
+
+    [Fact]
+    public void A_value_of_release_0_4_still_opens()
+    {
+        string stored = $$"""
+            {"json":{"Item1":[{"Next":null},{"Next":{"Next":null} }],
+             "Item2":{"$type":"{{typeof(Ring).FullName}}","Inner":1,"Radius":"NaN"},"Item3":{"0.5":"R, r"} },
+             "aliases":[[[0,0,1,0],[0,0,0]]]}
+            """;
+
+        (List<Node> nodes, IShape shape, Dictionary<double, Allele> map) =
+            Read<(List<Node>, IShape, Dictionary<double, Allele>)>();
+
+        Assert.Same(nodes[0], nodes[1].Next);
+        Assert.Equal((new Ring(double.NaN, 1), Allele.R | Allele.r), (shape, map[0.5]));
+
+        T Read<T>() => (T)Source.Read(JsonElement.Parse(stored), typeof(T), new(""))!;
+    }
+
+    [Fact]
+    public void A_kept_value_can_be_referred_to_but_one_that_refers_back_is_not_kept()
+    {
+        Node ring = new();
+        ring.Next = ring;
+        Argument call = new(new("c")) { Aliases = new() };
+        JsonElement[] sources = [.. new Node[] { ring, new() { Next = ring } }
+            .Select(one => JsonElement.Parse(call.SourceOf(one, typeof(Node)).ToJsonString()))];
+        (ValueReader first, ValueReader next) = (new(""), new(""));
+
+        var kept = first.Aliases.Record(() => Source.Read(sources[0], typeof(Node), first));
+        next.Read(JsonElement.Parse("[]"), typeof(List<int>));
+        kept.AddTo!(next.Aliases);
+        var later = next.Aliases.Record(() => Source.Read(sources[1], typeof(Node), next));
+
+        Assert.Same(kept.Value, ((Node)later.Value!).Next);
+        Assert.Null(later.AddTo);
+    }
+
+    [Theory]
+    [InlineData("System.Diagnostics.Process, System.Diagnostics.Process")]
+    [InlineData("System.IO.FileStream")]
+    [InlineData("System.Action")]
+    [InlineData("System.Lazy`1[[System.Int32]]")]
+    [InlineData("System.Collections.Generic.List`1[[System.IO.FileStream]]")]
+    [InlineData("Swarm.Sdk.Campaign, Swarm.Sdk")]
+    public void A_result_cannot_name_a_type_that_is_not_data(string name)
+    {
+        using MemoryStream json = new(System.Text.Encoding.UTF8.GetBytes($$"""{"$type":"{{name}}","$value":0}"""));
+
+        Assert.Throws<InvalidDataException>(() => new ValueReader("").Read(json, typeof(object)));
     }
 
     [Fact]
     [Trait("Tier", "Full")]
     public void An_array_may_have_billions_of_elements_and_a_huge_string_is_refused_with_its_limit()
     {
-        Assert.Empty(new AliasFinder().Find(new byte[1300, 1300, 1300], typeof(byte[,,])));
+        Assert.NotNull(ValueHash.OfData(new byte[1300, 1300, 1300], typeof(byte[,,])));
         Assert.Contains("166 million characters; use a file", Refusal(new string('\0', 167_000_000)));
     }
 
@@ -203,7 +286,7 @@ public sealed class ValueTests : IDisposable
     public void Json_is_passed_on_while_it_is_written_and_stops_at_a_limit()
     {
         using MemoryStream bytes = new();
-        using System.Text.Json.Utf8JsonWriter writer = new(new StreamBuffer(bytes, 100_000));
+        using Utf8JsonWriter writer = new(new StreamBuffer(bytes, 100_000));
 
         Assert.Throws<UnsendableException>(() => new ResultWriter(_folder, "x").Write(
             writer, Enumerable.Range(0, 1_000_000).ToList(), typeof(List<int>)));
