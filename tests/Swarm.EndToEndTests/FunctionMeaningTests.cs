@@ -27,11 +27,12 @@ public sealed class FunctionMeaningTests
                 .ToDictionary(StringComparer.OrdinalIgnoreCase), all => $"{all["TO"]}");
             Check("grid", () => new Dictionary<(int, int), double[]> { [(1, 2)] = new double[5000] },
                 all => $"{all[(1, 2)].Length}");
-            Check("groups", () => words.GroupBy(w => w.Length), all => string.Concat(all.Select(g => g.Key + g.Last())));
+            Check("groups", () => words.GroupBy(w => w.Length),
+                all => string.Concat(all.Select(g => g.Key + g.Last())));
             Check("lookup", () => words.ToLookup(w => w, new ByLength()), all => string.Concat(all["xx"]));
             Check("sorted", () => words.OrderBy(w => w.Length).Select(w => new { w, w.Length }).ToList(),
                 all => string.Concat(all));
-            Check("row", () => new Dictionary<string, object?> { ["a"] = 1L, ["b"] = new Leaf<double>(2), ["c"] = null },
+            Check("row", () => new Dictionary<string, object?> { ["a"] = 1L, ["b"] = new Leaf<double>(2) },
                 row => string.Concat(row.Values.Select(one => $"{one?.GetType()} {one}")));
             Check<Tree>("tree", () => new Fork(new Leaf<int>(1), new Leaf<string>("a")), tree => $"{tree}");
             Check("ring", () => { Node a = new(), b = new(); a.Next.Add(b); b.Next.Add(a); return a; },

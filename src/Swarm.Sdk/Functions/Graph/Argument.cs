@@ -130,7 +130,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
         return Values.Source.OfFolder($"{ValueFiles.Results}/{activity}");
     }
 
-    /// <summary>Sends the code of the types that a call's result may hold, if its declared type does not name them.</summary>
+    /// <summary>Sends the code of the types that a call's result may hold without declaring them.</summary>
     internal void AddSubtypesOf(CallDraft call) =>
         Assemblies.UnionWith(ValueContracts.MayHaveSubtypes(call.ResultType) ? call.Assemblies : []);
 

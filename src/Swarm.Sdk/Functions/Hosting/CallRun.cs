@@ -116,7 +116,7 @@ internal sealed partial class CallRun
         }
         else
         {
-            _firstItem = arguments is [_, var first] ? (int)Source.Read(first, typeof(int), _reader)! : 1;
+            _firstItem = arguments is [_, var first] ? (int)Source.Read(first, typeof(int), new(""))! : 1;
             CallForItems(mode, invoke, function, OneByOne(Source.ItemsOf(arguments[0], item!, _reader), function));
         }
 

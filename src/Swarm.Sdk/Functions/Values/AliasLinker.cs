@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>Remembers the values of one call or result that have been read, for the references to their objects.</summary>
+/// <summary>Remembers the values that have been read for one call or result, for references to their objects.</summary>
 internal sealed class AliasLinker
 {
     private readonly List<(object? Value, Type Type, int Objects)> _values = [];

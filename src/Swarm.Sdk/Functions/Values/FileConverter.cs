@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>A file travels as its path at the receiver. The sink makes it an input, an output or an attachment.</summary>
+/// <summary>A file travels as its path at the receiver. The sink makes it an input, output or attachment.</summary>
 internal static class FileConverter
 {
     internal static IReadOnlyList<Type> Types { get; } =

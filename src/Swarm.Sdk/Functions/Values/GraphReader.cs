@@ -83,8 +83,8 @@ internal sealed class GraphReader(ValueReader values)
                 throw new InvalidDataException($"a value has {json.Token} in place of a {declared.Type.Name}");
             default:
                 Draft draft = Begin(declared, declared.Usual);
-                return End(
-                    draft, declared.Kind == ShapeKind.File ? ReadLeaf(ref json, declared) : ReadItems(ref json, draft, spot));
+                bool isFile = declared.Kind == ShapeKind.File;
+                return End(draft, isFile ? ReadLeaf(ref json, declared) : ReadItems(ref json, draft, spot));
         }
     }
 
@@ -135,7 +135,7 @@ internal sealed class GraphReader(ValueReader values)
             (Draft draft, int waiting) = (Begin(declared, shape), _later.Count);
             part = shape.Kind is ShapeKind.Object or ShapeKind.Collection
                 ? ReadMembers(ref json, draft, spot) : ReadBoxed(ref json, shape);
-            part = End(draft, constant is null ? part : Match(shape, constant, part, isComplete: _later.Count == waiting));
+            part = End(draft, constant is null ? part : Match(shape, constant, part, _later.Count == waiting));
         }
 
         json.Require(JsonTokenType.EndObject);
@@ -229,7 +229,8 @@ internal sealed class GraphReader(ValueReader values)
                 draft.Lengths = ReadLengths(ref json, draft.Shape);
                 return null;
             case ("npy", true, _) when NpyFile.Handles(draft.Shape.Type) && draft.Lengths is not null:
-                return NpyFile.Read(values.PathOf(json.NextString()), draft.Shape.Type.GetElementType()!, draft.Lengths);
+                string path = values.PathOf(json.NextString());
+                return NpyFile.Read(path, draft.Shape.Type.GetElementType()!, draft.Lengths);
             case (['$', ..] name, _, _):
                 throw new InvalidDataException(
                     $"this release knows no '{Printable.Of(name, 40)}' in a value; upgrade Swarm here");

@@ -48,7 +48,7 @@ internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFind
         }
         else if (declared.Type != typeof(object) || !Scalar.TryWriteUntyped(json, value))
         {
-            WritePart(value, declared, new Place(whole, parent, position, isFixed) { Shape = declared.ActualOf(value) });
+            WritePart(value, declared, new(whole, parent, position, isFixed) { Shape = declared.ActualOf(value) });
         }
     }
 

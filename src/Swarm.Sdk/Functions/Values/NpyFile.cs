@@ -73,7 +73,8 @@ internal static class NpyFile
         }
     }
 
-    private static long SizeOf(Array array) => array.LongLength * (s_types[array.GetType().GetElementType()!][^1] - '0');
+    private static long SizeOf(Array array) =>
+        array.LongLength * (s_types[array.GetType().GetElementType()!][^1] - '0');
 
     private static byte[] HeaderOf(Array array)
     {

@@ -40,7 +40,8 @@ internal sealed class Recipe
     internal Shape Item => field ??= Shape.Of(_item);
 
     /// <summary>The keys of a dictionary, if their type can name JSON properties; else null.</summary>
-    internal Scalar? Key => field ??= IsDictionary && Item.Fields[0].Shape.Scalar is { CanBeName: true } key ? key : null;
+    internal Scalar? Key =>
+        field ??= IsDictionary && Item.Fields[0].Shape.Scalar is { CanBeName: true } key ? key : null;
 
     /// <summary>The declared shape of the comparer; null if it has none.</summary>
     internal Shape? Comparer => _comparer is null ? null : Shape.Of(_comparer.PropertyType);
@@ -54,7 +55,8 @@ internal sealed class Recipe
 
     private Type Buffer => field ??= typeof(List<>).MakeGenericType(_item);
 
-    private object DefaultComparer => field ??= DefaultOf(IsSorted ? typeof(Comparer<>) : typeof(EqualityComparer<>), Compared);
+    private object DefaultComparer =>
+        field ??= DefaultOf(IsSorted ? typeof(Comparer<>) : typeof(EqualityComparer<>), Compared);
 
     private MethodBase Builder => field ??= FindBuilder();
 
@@ -64,7 +66,8 @@ internal sealed class Recipe
         { IsArray: true } => new(type, isMutable: false),
         not { IsConstructedGenericType: true, IsPublic: true, ContainsGenericParameters: false } => null,
         _ when !TypeNames.IsFramework(type) => null,
-        { IsInterface: true } => ClassFor(type) is { } usual ? For(usual.MakeGenericType(type.GenericTypeArguments)) : null,
+        { IsInterface: true } =>
+            ClassFor(type) is { } usual ? For(usual.MakeGenericType(type.GenericTypeArguments)) : null,
         {
             Name: "List`1" or "HashSet`1" or "SortedSet`1" or "LinkedList`1" or "Queue`1" or "Stack`1" or "Dictionary`2"
             or "SortedDictionary`2" or "SortedList`2" or "OrderedDictionary`2" or "PriorityQueue`2" or "Collection`1"
@@ -176,9 +179,9 @@ internal sealed class Recipe
     private static object DefaultOf(Type comparer, Type compared) =>
         comparer.MakeGenericType(compared).GetProperty("Default")!.GetValue(null)!;
 
-    private static string SortKeyOf(object? value, int depth) => (value is null ? null : Shape.Of(value.GetType())) switch
+    private static string SortKeyOf(object? value, int depth) => value is null ? "" : Shape.Of(value.GetType()) switch
     {
-        { Scalar: { } scalar } => scalar.TextOf(value!),
+        { Scalar: { } scalar } => scalar.TextOf(value),
         { HasStandIn: false } shape when depth > 0 => string.Join('\0', shape.Fields
             .Select(one => one.Info.GetValue(value)).Concat((value as IList)?.Cast<object?>().Take(SortItems) ?? [])
             .Select(part => SortKeyOf(part, depth - 1))),

@@ -167,9 +167,12 @@ internal sealed class Shape
 
     // A finalizer frees a handle, and overlapping references would let a value choose an object's type.
     private static bool IsUnsafe(Type type) =>
-        (type.IsExplicitLayout && Array.Exists(type.GetFields(OwnFields), one => !one.FieldType.IsValueType))
+        Levels(type).Any(level => level.IsExplicitLayout && HasReferences(level))
         || (type.GetMethod("Finalize", BindingFlags.Instance | BindingFlags.NonPublic, []) is { } finalizer
             && finalizer.DeclaringType != typeof(object) && !CodeBundle.IsOwn(finalizer.Module.Assembly));
+
+    private static bool HasReferences(Type type) => !type.IsPrimitive
+        && Array.Exists(type.GetFields(OwnFields), one => !one.FieldType.IsValueType || HasReferences(one.FieldType));
 
     private ShapeKind Classify() => Type switch
     {

@@ -94,7 +94,8 @@ internal static partial class TypeNames
             }
 
             known.AddRange([.. (CodeBundle.IsInstalled(one) ? [] : one.GetReferencedAssemblies())
-                .Select(other => Load(AssemblyLoadContext.GetLoadContext(one)!, other)).OfType<Assembly>().Except(known)]);
+                .Select(other => Load(AssemblyLoadContext.GetLoadContext(one)!, other))
+                .OfType<Assembly>().Except(known)]);
         }
 
         return name.StartsWith("System.", StringComparison.Ordinal)

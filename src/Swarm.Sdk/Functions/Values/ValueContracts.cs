@@ -54,7 +54,7 @@ internal static class ValueContracts
     /// <summary>Whether a value of a type can be or hold an object that <c>==</c> tells from its copy.</summary>
     /// <remarks>Aliases number the values of a call for which this is true, so it must not change.</remarks>
     internal static bool MayHaveIdentity(Type type) => s_mayHaveIdentity.GetOrAdd(type, static whole =>
-        Reach(whole, part => NearSubtypesOf(part).Where(one => one is { IsFramework: false, Type.IsGenericType: false }))
+        Reach(whole, part => NearSubtypesOf(part).Where(one => !one.IsFramework && !one.Type.IsGenericType))
             .Keys.Any(part => part.EqualsByIdentity || part.Kind == ShapeKind.Refused));
 
     /// <summary>Whether a value of a type can hold a type that its declaration does not lead to.</summary>
@@ -69,8 +69,8 @@ internal static class ValueContracts
     {
         Dictionary<Shape, Shape?> holders = Reach(one, part => SubtypesOf(
             part, TypeNames.Sent.Where(CodeBundle.IsOwn).Append(part.Type.Assembly).Distinct()));
-        Shape? refused =
-            holders.Keys.FirstOrDefault(part => part.Kind is ShapeKind.Refused or ShapeKind.Future or ShapeKind.Function);
+        Shape? refused = holders.Keys.FirstOrDefault(
+            part => part.Kind is ShapeKind.Refused or ShapeKind.Future or ShapeKind.Function);
         return refused is null ? null : Refusals.Of(refused, HoldersOf(refused));
 
         IEnumerable<Shape> HoldersOf(Shape part) => holders[part] is { } holder ? [holder, .. HoldersOf(holder)] : [];
@@ -95,7 +95,8 @@ internal static class ValueContracts
         return holders;
     }
 
-    private static bool IsFinite(Shape shape) => !shape.Type.IsGenericType || $"{shape.Type}".Length < MaxTypeNameLength;
+    private static bool IsFinite(Shape shape) =>
+        !shape.Type.IsGenericType || $"{shape.Type}".Length < MaxTypeNameLength;
 
     // One object needs two places for that: two fields, or the items of a collection. The whole value is no such place.
     private static bool MayHaveAliases(Shape whole)

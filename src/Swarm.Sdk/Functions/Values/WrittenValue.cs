@@ -28,6 +28,7 @@ internal sealed class WrittenValue(Type type)
     private static JsonArray PathOf(Place place, int? item)
     {
         int[] start = item is { } index ? [place.Value.Number, index] : [place.Value.Number];
-        return [.. start.Concat(place.Outwards().Reverse().Skip(1).Select(one => one.Position)).Select(one => (JsonNode)one)];
+        IEnumerable<int> steps = place.Outwards().Reverse().Skip(1).Select(one => one.Position);
+        return [.. start.Concat(steps).Select(one => (JsonNode)one)];
     }
 }

@@ -174,7 +174,8 @@ public sealed class GeneratedValueTests : IDisposable
                 () => Many().Where(key => key is not null).Distinct().ToDictionary(key => (key, 1), _ => Next()),
                 map => Join(map.Keys.ToArray().SelectMany(key => new[] { key.key, map[key] }))),
             19 => Of(() => Many().GroupBy(one => one).ToArray(), all => Join(all.SelectMany(g => g.Prepend(g.Key)))),
-            20 => Of(() => Many().ToLookup(_ => world.Pick("a", "B"), Comparer), all => Join([.. all["A"], .. all["B"]])),
+            20 => Of(
+                () => Many().ToLookup(_ => world.Pick("a", "B"), Comparer), all => Join([.. all["A"], .. all["B"]])),
             21 => Of<IList<T>>(() => new Labeled<T>("l") { Next() }, all => ((Labeled<T>)all).Label + Items(all)),
             22 => Keyed(),
             _ => Of(Ring, Walk),
@@ -251,6 +252,7 @@ public sealed class GeneratedValueTests : IDisposable
 
         private string Walk(Cell<T> cell) => world.Once(
             cell,
-            () => $"({show(cell.Value)} {cell.Links.All(cell.Links.Contains)} {string.Concat(cell.Links.Select(Walk))})");
+            () => $"({show(cell.Value)} {cell.Links.All(cell.Links.Contains)} "
+                + $"{string.Concat(cell.Links.Select(Walk))})");
     }
 }
