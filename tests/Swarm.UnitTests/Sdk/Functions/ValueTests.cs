@@ -182,8 +182,9 @@ public sealed class ValueTests : IDisposable
 
         Assert.Equal(1, Send(map)["A"]);
         Assert.Equal(1, Send<IReadOnlyDictionary<string, int>>(map.AsReadOnly())["A"]);
-        Assert.True(Send<IEnumerable<string>>(map.Keys).Contains("A"));
-        Assert.True(Send<IEnumerable<string>>(map.AsReadOnly().Keys).Contains("A"));
+        Assert.Equal(
+            (true, true),
+            (Send(map.Keys.AsEnumerable()).Contains("A"), Send(map.AsReadOnly().Keys.AsEnumerable()).Contains("A")));
         Assert.Equal([1], Send(map.ToLookup(one => one.Key, one => one.Value, map.Comparer))["A"]);
         Assert.Same(StringComparer.Ordinal, Send(new SortedSet<string>(StringComparer.Ordinal)).Comparer);
         Assert.IsType<SortedDictionary<int, int>>(Send<IDictionary<int, int>>(new SortedDictionary<int, int>()));
