@@ -101,7 +101,10 @@ internal sealed class Recipe
         }
 
         object? comparer = _comparer.GetValue(value);
-        return comparer == DefaultComparer || (comparer == StringComparer.Ordinal && !IsSorted) ? null : comparer;
+
+        // All empty frozen collections with the default comparer are one object.
+        bool isLikeDefault = comparer == StringComparer.Ordinal && !IsSorted && !Type.IsAbstract;
+        return comparer == DefaultComparer || isLikeDefault ? null : comparer;
     }
 
     /// <inheritdoc cref="Shape.CreateBlank"/>

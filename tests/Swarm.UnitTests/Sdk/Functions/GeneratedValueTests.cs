@@ -40,11 +40,11 @@ public sealed class GeneratedValueTests : IDisposable
     }
 
     [Fact]
-    public void A_function_sees_the_same_in_a_value_that_was_sent() => Check(0, 60);
+    public void A_function_sees_the_same_in_a_value_that_was_sent() => Check(0, 100);
 
     [Fact]
     [Trait("Tier", "Full")]
-    public void A_function_sees_the_same_in_many_more_values() => Check(60, 1500);
+    public void A_function_sees_the_same_in_many_more_values() => Check(100, 1500);
 
     private static void SetZone(string? zone)
     {
@@ -80,14 +80,10 @@ public sealed class GeneratedValueTests : IDisposable
             world, () => world.Pick(Unit.Metre, new()), unit => world.Once(unit, () => $"{unit == Unit.Metre}")),
     };
 
-    private void Check(int first, int end)
-    {
-        for (int seed = first; seed < end; seed++)
-        {
-            World world = new(seed);
-            Enumerable.Range(0, 1 + (seed % 4)).Aggregate(Leaf(world), (kind, _) => kind.Wrap()).Check(_folder);
-        }
-    }
+    private void Check(int first, int end) => Assert.All(
+        Enumerable.Range(first, end - first),
+        seed => Enumerable.Range(0, 1 + (seed % 4)).Aggregate(Leaf(new(seed)), (kind, _) => kind.Wrap())
+            .Check(_folder));
 
     private readonly record struct Pair<T>(T First, T Second);
 
@@ -122,8 +118,6 @@ public sealed class GeneratedValueTests : IDisposable
     private sealed class World(int seed)
     {
         private readonly Dictionary<object, int> _seen = new(ReferenceEqualityComparer.Instance);
-
-        internal int Seed => seed;
 
         internal Random Random { get; } = new(seed);
 
@@ -192,7 +186,8 @@ public sealed class GeneratedValueTests : IDisposable
                 Directory.CreateDirectory(Path.Combine(folder, ValueFiles.Attachments)).Delete(recursive: true);
                 new ResultWriter(folder, ValueFiles.Value).WriteValue(first, typeof(T));
                 Argument call = new(new Campaign("c")) { Aliases = new() };
-                string[] sources = [.. new[] { first, second }.Select(one => $"{call.SourceOf(one, typeof(T))}")];
+                string[] sources = [.. new[] { first, second }.Select(one => call.SourceOf(one, typeof(T)))
+                    .Select(source => source.ToJsonString())];
 
                 SetZone(world.Pick(s_zones));
                 ValueReader reader = new(folder);
@@ -202,7 +197,7 @@ public sealed class GeneratedValueTests : IDisposable
 
                 Assert.True(
                     expected.SequenceEqual(seen),
-                    string.Join('\n', [$"Seed {world.Seed}: {typeof(T)}", .. expected, .. seen, .. sources]));
+                    string.Join('\n', [$"{typeof(T)}", .. expected, .. seen, .. sources]));
             }
         }
 

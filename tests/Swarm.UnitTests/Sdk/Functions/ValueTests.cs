@@ -308,6 +308,8 @@ public sealed class ValueTests : IDisposable
 
     private T Send<T>(T value)
     {
+        // A program does this when it adds the function.
+        TypeNames.Trust(typeof(ValueTests).Assembly);
         Directory.CreateDirectory(Path.Combine(_folder, ValueFiles.Attachments)).Delete(recursive: true);
         new ResultWriter(_folder, ValueFiles.Value).WriteValue(value, typeof(T));
         return (T)new ValueReader(_folder).ReadResult(ValueFiles.Value, typeof(T))!;
