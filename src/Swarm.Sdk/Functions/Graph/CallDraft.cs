@@ -50,7 +50,7 @@ internal sealed class CallDraft
 
     internal List<Argument> Arguments { get; } = [];
 
-    /// <summary>The assemblies that its function and its arguments name.</summary>
+    /// <summary>The assemblies that its function, its arguments and its items name.</summary>
     internal IEnumerable<Assembly> Assemblies => Arguments.Append(Function).SelectMany(one => one.Assemblies);
 
     /// <summary>Its items; null for a single call, and if they are those of <see cref="List"/>.</summary>
@@ -104,6 +104,11 @@ internal sealed class CallDraft
             _ => (new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]), null),
         });
         Function.Aliases = null;
+        if (_list is not null)
+        {
+            Function.AddSubtypesOf(_list.Call);
+        }
+
         if (Problems.Count == 0 && items is Future list && Function.Futures.Contains(list)
             && ValueContracts.MayHaveIdentity(ItemType))
         {
@@ -170,6 +175,7 @@ internal sealed class CallDraft
         Argument item = new(_scope) { Files = _files, Aliases = new(Function.Aliases) };
         item.Source = SourceOf(item, value, ItemType);
         item.Aliases = null;
+        Function.Assemblies.UnionWith(item.Assemblies);
         return item;
     }
 

@@ -134,6 +134,7 @@ internal sealed class CallExpander
 
         Argument lists = Reading(Scope, one => one.Fit(Source.OfRange(
             pieces.Select(piece => one.ReadResult(piece.Name, _call.ResultType)), 0, count)));
+        lists.AddSubtypesOf(_call);
         Activity merge = WithoutFunction(name, CallMode.Merge, _call.ValueType, _call.ResultType, lists);
         (merge.Draft.Place, merge.Draft.Copies, merge.Draft.Priority) = (whole.Place, whole.Copies, whole.Priority);
         (merge.Draft.Step, merge.Draft.Saved) = (whole.Step, whole.Saved);

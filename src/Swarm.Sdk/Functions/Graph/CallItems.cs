@@ -81,7 +81,6 @@ internal abstract class CallItems(Type type)
         {
             (int first, int last) = (start / PerFile, Math.Max(0, start + count - 1) / PerFile);
             Argument range = new(scope);
-            range.AddSubtypesOf(map.Call!);
             IEnumerable<JsonNode> lists = Enumerable.Range(first, last - first + 1)
                 .Select(part => range.ReadResult(Batches.At(map, part).Name, Type));
             range.Source = range.Fit(Source.OfRange(lists, start % PerFile, count));
