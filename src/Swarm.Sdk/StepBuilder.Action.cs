@@ -86,4 +86,14 @@ public sealed partial class StepBuilder
     /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
     public Activity Map<T>(IFuture<IEnumerable<T>> items, Func<T, Task> function) =>
         AddOver(CallMode.Map, function, items.Untyped);
+
+    /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
+    [OverloadResolutionPriority(-1)]
+    public Activity Map<T>(IEnumerable<Future<T>> items, Action<T> function) =>
+        AddOver(CallMode.Map, function, items);
+
+    /// <inheritdoc cref="Map{T}(IEnumerable{T}, Action{T})"/>
+    [OverloadResolutionPriority(-1)]
+    public Activity Map<T>(IEnumerable<Future<T>> items, Func<T, Task> function) =>
+        AddOver(CallMode.Map, function, items);
 }

@@ -102,6 +102,18 @@ public sealed partial class StepBuilder
     public Future<TResult[]> Map<T, TResult>(IFuture<IEnumerable<T>> items, Func<T, Task<TResult>> function) =>
         new(AddOver(CallMode.Map, function, items.Untyped));
 
+    /// <summary>Calls a function for the value of each future, as soon as that is ready.</summary>
+    /// <remarks>A function that can take the future itself gets that.</remarks>
+    /// <returns>The future of the results, in the order of the items.</returns>
+    [OverloadResolutionPriority(-1)]
+    public Future<TResult[]> Map<T, TResult>(IEnumerable<Future<T>> items, Func<T, TResult> function) =>
+        new(AddOver(CallMode.Map, function, items));
+
+    /// <inheritdoc cref="Map{T, TResult}(IEnumerable{Future{T}}, Func{T, TResult})"/>
+    [OverloadResolutionPriority(-1)]
+    public Future<TResult[]> Map<T, TResult>(IEnumerable<Future<T>> items, Func<T, Task<TResult>> function) =>
+        new(AddOver(CallMode.Map, function, items));
+
     /// <summary>Combines one or more items into one value, in a tree of activities.</summary>
     /// <param name="items">The items, whose order is kept.</param>
     /// <param name="combine">An associative function, such as a sum.</param>

@@ -30,18 +30,21 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
             var tried = c.Step("try").Map([1], async n => await Task.Delay(n)).Survivors();
             var notes = c.Step("notes").Call(() => Directory.GetFiles("{{notes}}").Length)
                 .Configure(a => a.After(noted, tried));
+            var each = new[] { 2, 0, 3 }.Select(n => c.Step("each", n).Call(x => 6 / x, n)).ToList();
+            var next = c.Step("next").Map(each, n => n + 1).Survivors();
+            var whole = c.Step("whole").Map(each.Take(1), future => future.Value);
             var nested = c.Step("nested").Call(() => Nest.Add());
             await c.DispatchAsync();
             Console.WriteLine($"= {string.Join(',', await parts)} {await count} {string.Join(',', await twice)}");
             Console.WriteLine($"= {await sum} {(await later).Single()} {(await none).Length} {await zero}");
-            Console.WriteLine($"= {await notes}");
+            Console.WriteLine($"= {await notes} {string.Join(',', await next)} {(await whole).Single()}");
             await nested;
             static class Nest { public static int Add() => new Swarm.Sdk.Campaign("n").Step("n").Call(Add).Value; }
             """);
 
-        Assert.Equal(["= 3,2 2 6,4", "= 5 3 0 0", "= 2"], LinesOf(result));
+        Assert.Equal(["= 3,2 2 6,4", "= 5 3 0 0", "= 2 4,3 3"], LinesOf(result));
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("4 failed", result.Output);
+        Assert.Contains("5 failed", result.Output);
         Assert.Contains("a function cannot add steps", result.Error);
     }
 
