@@ -50,9 +50,11 @@ internal static class LeftoverKeeper
             // The warning says that they were not kept.
         }
 
+        // The advice depends on the inputs, and a call's adjusted spec lacks those that are in the log.
+        ActivitySpec written = attempt.Order.Graph.Activities[attempt.Order.Activity.Index];
         string[] kept = Shown(files.Select(file => file.Name).Order(StringComparer.Ordinal));
         return kept.Length + dropped.Length == 0
-            ? ("", false) : (Leftovers.WarningOf(spec, kept, Shown(dropped), isKept), isKept);
+            ? ("", false) : (Leftovers.WarningOf(written, kept, Shown(dropped), isKept), isKept);
 
         string[] Shown(IEnumerable<string> names) =>
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
