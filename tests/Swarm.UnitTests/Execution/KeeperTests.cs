@@ -65,16 +65,19 @@ public sealed class KeeperTests : IDisposable
         writer.WriteStatus(GroupStatus.None);
         writer.WriteProgram(Program() with { Conmon = new("pid", 5, true, Program()) });
         writer.WriteEnd(new ProcessResult(ProcessEnd.Signaled, 9, "out", "err"), null);
+        int endOfResult = (int)bytes.Length;
         writer.WriteEnd(null, new IOException("full", 28));
 
         Assert.Equal("8df8481e72c4", Digest.Of(bytes.ToArray()).Short);
-        bytes.Position = 0;
-        using BinaryReader reader = new(bytes);
+
+        // A result may end with an answer, so it is the last part of its frame.
+        using BinaryReader reader = new(new MemoryStream(bytes.ToArray()[..endOfResult]));
+        using BinaryReader failure = new(new MemoryStream(bytes.ToArray()[endOfResult..]));
         Assert.Equal(["d"], reader.ReadSettings().Outputs!.Streams);
         Assert.Equal(GroupStatus.None, reader.ReadStatus());
         Assert.Equal("p1", reader.ReadProgram().Conmon!.Removal.Key);
         Assert.Equal(new ProcessResult(ProcessEnd.Signaled, 9, "out", "err"), reader.ReadEnd());
-        Assert.True(DiskFailure.IsFull(Assert.Throws<IOException>(reader.ReadEnd)));
+        Assert.True(DiskFailure.IsFull(Assert.Throws<IOException>(failure.ReadEnd)));
     }
 
     [Theory]

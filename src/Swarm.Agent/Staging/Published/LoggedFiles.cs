@@ -16,7 +16,8 @@ internal sealed class LoggedFiles(AgentId self, ICoreReader reader, DiskContentS
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask ProvideAsync(string path, CancellationToken cancellationToken)
     {
-        if (path.Split('/') is not [RefPath.Campaigns, var name, ..] || !CampaignId.TryParse(name, out CampaignId id))
+        if (!reader.IsRunning || path.Split('/') is not [RefPath.Campaigns, var name, ..]
+            || !CampaignId.TryParse(name, out CampaignId id))
         {
             return;
         }
