@@ -64,8 +64,15 @@ internal sealed record CallDetails(string Method, string Source, IReadOnlyList<s
     }
 
     private static IEnumerable<(string, JsonElement)> CapturedBy(JsonElement function) =>
-        !function.TryGetProperty("json", out JsonElement described) ? []
-        : described.TryGetProperty("captures", out JsonElement scope) ? VariablesOf(scope)
+        function.TryGetProperty("json", out JsonElement described)
+            ? [.. OwnOf(described), .. StaticsOf(described)] : [];
+
+    private static IEnumerable<(string, JsonElement)> StaticsOf(JsonElement described) =>
+        !described.TryGetProperty("statics", out JsonElement all) ? []
+        : all.EnumerateArray().Select(one => ($"{one.GetProperty("name")}", one.GetProperty("value")));
+
+    private static IEnumerable<(string, JsonElement)> OwnOf(JsonElement described) =>
+        described.TryGetProperty("captures", out JsonElement scope) ? VariablesOf(scope)
         : described.TryGetProperty("this", out JsonElement instance) ? [("this", instance)] : [];
 
     // The compiler has a field for an outer scope, and puts some names into angle brackets.
@@ -79,7 +86,7 @@ internal sealed record CallDetails(string Method, string Source, IReadOnlyList<s
 
     private static string TextOf(JsonElement source) => source.EnumerateObject().First() switch
     {
-        { Name: "json", Value: var json } => ValueOf(json),
+        { Name: "json" or "graph" } => ValueOf(source.GetProperty("json")),
         { Name: "result" or "folder", Value: var path } => $"the value of '{ActivityOf($"{path}")}'",
         { Name: "each", Value: var items } => $"[{string.Join(", ", items.EnumerateArray().Select(TextOf))}]",
         { Name: "lists", Value: var lists } => $"{source.GetProperty("take")} item(s) from index "

@@ -192,6 +192,70 @@ public sealed class FunctionMeaningTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task Static_fields_have_the_values_that_the_program_has_given_them()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("statics");
+            List<Func<Task>> checks = [];
+            (S.Data, S.Rate, S.Shape, S.Size.Width) = ([.. Enumerable.Repeat(0.5, 9000)], 0.1, new Square(), 3);
+            (S.Doses["liver"], S.Side, S.Nodes) = (5, 4, [new(), new()]);
+            S.Fib = n => n < 2 ? n : S.Fib!(n - 1) + S.Fib(n - 2);
+            Check("array", n => S.Data.Sum() * S.Rate + n);
+            Check("filled", n => S.Doses["LIVER"] + S.Size.Width);
+            Check("seed", n => Enumerable.Range(0, 100_000).Sum(i => S.Seed % 1000));
+            Check("derived", n => Derived.Rates[n]);
+            Check("override", n => S.Shape!.Area);
+            Check("function", n => S.Fib(n + 9));
+            var found = c.Step("find").Map(S.Nodes, node => Array.IndexOf(S.Nodes, node));
+            var passed = c.Step("pass").Call(f => f(), () => S.Side);
+
+            // The second call of each pair would find the host of the first, with its cache.
+            S.Side = 5;
+            var first = c.Step("first").Call(f => f(), () => S.Cached.Value);
+            S.Side = 6;
+            var second = c.Step("second").Call((f, before) => $"{before} {f()}", () => S.Cached.Value, first);
+            S.Side = 4;
+            var changed = c.Step("change").Call(() => S.Data[0]++);
+            var counted = c.Step("count").Call(() => Interlocked.Increment(ref S.Side));
+            await c.DispatchAsync();
+            await Task.WhenAll(checks.Select(check => check()));
+            Console.WriteLine($"= {string.Concat(await found)} {await passed} {await second}");
+
+            void Check(string name, Func<int, double> function)
+            {
+                var all = c.Step(name).Map([0, 0, 0], function);
+                checks.Add(async () => Console.WriteLine((await all).All(function(0).Equals) ? "= same" : $"= {name}"));
+            }
+
+            static class S
+            {
+                public static double[] Data = [];
+                public static double Rate { get; set; }
+                public static readonly Dictionary<string, int> Doses = new(StringComparer.OrdinalIgnoreCase);
+                public static readonly long Seed = Random.Shared.NextInt64();
+                public static readonly Lazy<int> Cached = new(() => Side);
+                public static (int Width, int Height) Size;
+                public static Func<int, int>? Fib;
+                public static Shape? Shape;
+                public static Shape[] Nodes = [];
+                public static int Side;
+            }
+            static class Derived { public static readonly double[] Rates = [S.Rate * 2]; }
+            class Shape { public virtual int Area => 0; }
+            class Square : Shape { public override int Area => S.Side * S.Side; }
+            """, "--local");
+
+        Assert.Equal([.. Enumerable.Repeat("= same", 6), "= 01 4 5 6"], LinesOf(result));
+        Assert.All(
+            ["2 failed", "changed the captured 'S.Data'", "changed the static field 'S.Side'"],
+            text => Assert.Contains(text, result.Output));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
         await using TestHome home = new();

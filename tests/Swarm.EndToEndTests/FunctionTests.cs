@@ -317,32 +317,6 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
-    public async Task Static_fields_that_would_differ_are_refused()
-    {
-        await using TestHome home = new();
-
-        CommandResult result = await RunAsync(home, """
-            var c = new Swarm.Sdk.Campaign("static");
-            State.Rates.Add(1);
-            State.Doses["liver"] = 5;
-            c.Step("a").Call(async () => await State.Sum() + State.Rates.Count + State.Scale + State.Table[0]);
-            await c.DispatchAsync();
-            static class State
-            {
-                public static readonly List<double> Rates = [];
-                public static readonly int[] Table = [1, 2];
-                public static int Scale { get; set; }
-                public static readonly Dictionary<string, int> Doses = new(StringComparer.OrdinalIgnoreCase);
-                static readonly long Seed = Random.Shared.NextInt64(), Unused = Seed;
-                public static async Task<long> Sum() => await Task.FromResult(Seed) + Doses.Count;
-            }
-            """, "--local");
-
-        result.AssertRefused(2, "'State.Rates' has changed", "'State.Scale' can be assigned", "State.Seed", "Doses");
-        Assert.DoesNotMatch("Table|Unused", result.Error);
-    }
-
-    [RequiresTool("nats-server")]
     public async Task A_call_has_the_static_data_of_its_program_or_fails()
     {
         await using TestHome home = new();

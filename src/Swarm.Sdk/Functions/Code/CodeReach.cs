@@ -21,13 +21,15 @@ internal sealed class CodeReach
     /// <param name="graph">The campaign's code.</param>
     /// <param name="functions">The call's function, and those in its values.</param>
     /// <param name="values">The types of values that no function gets.</param>
-    internal CodeReach(CodeGraph graph, IReadOnlyList<MethodInfo> functions, IEnumerable<Type> values)
+    /// <param name="sent">The static fields whose values are sent.</param>
+    internal CodeReach(
+        CodeGraph graph, IReadOnlyList<MethodInfo> functions, IEnumerable<Type> values, params FieldInfo[] sent)
     {
-        (_graph, _functions) = (graph, functions);
+        (_graph, _functions, Sent) = (graph, functions, sent);
         _reached.Add((new CodeNode(functions.Concat(graph.Initializers), graph.Own), ""));
         Follow(0);
         int from = _reached.Count;
-        foreach (Type type in functions.SelectMany(ValuesOf).Concat(values))
+        foreach (Type type in functions.SelectMany(ValuesOf).Concat(values).Concat(sent.Select(one => one.FieldType)))
         {
             AddValue(type);
         }
@@ -61,18 +63,21 @@ internal sealed class CodeReach
     /// <summary>Whether it may run a package's code, also as an override in one of its values.</summary>
     internal bool DependsOnPackages => UsesPackage || _mayGetAnyType;
 
-    /// <summary>The static fields that it uses. Those that only an initializer sets are left out.</summary>
+    /// <summary>The static fields whose values are sent.</summary>
+    internal FieldInfo[] Sent { get; }
+
+    /// <summary>The other static fields that it uses. Those that only an initializer sets are left out.</summary>
     internal FieldInfo[] Statics => field ??=
     [
         .. _reached.Where(one => one.Node.Member is not ConstructorInfo { IsStatic: true })
             .SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<FieldInfo>()
-            .Where(IsStaticData).Distinct(),
+            .Where(IsStaticData).Except(Sent),
     ];
 
     /// <summary>The assignable static fields that it may use without naming them.</summary>
     internal IEnumerable<FieldInfo> HiddenStatics => !IsOpaque ? [] : _graph.Types
         .Where(type => !type.ContainsGenericParameters).SelectMany(type => type.GetFields(Closures.OwnMembers))
-        .Where(one => !one.IsInitOnly && IsStaticData(one)).Except(Statics);
+        .Where(one => !one.IsInitOnly && IsStaticData(one)).Except(Statics).Except(Sent);
 
     /// <summary>Whether it assigns a static field, other than by its initializer.</summary>
     internal bool Assigns(FieldInfo field) => _reached
@@ -91,6 +96,24 @@ internal sealed class CodeReach
         from one in node.Instructions
         where one.Operand is FieldInfo used && used.HasSameMetadataDefinitionAs(field)
         select one.Code;
+
+    /// <summary>Whether code that it cannot reach assigns a static field.</summary>
+    internal bool IsAssignedElsewhere(FieldInfo field) =>
+        !field.IsInitOnly && UsesElsewhere(field).Contains(OpCodes.Stsfld);
+
+    /// <summary>The static fields from which the initial value of one may be computed.</summary>
+    internal IEnumerable<FieldInfo> ReadByInitializerOf(FieldInfo field)
+    {
+        // The list grows while it is read.
+        List<CodeNode> methods = field.DeclaringType!.TypeInitializer is { } first ? [_graph.NodeOf(first)] : [];
+        for (int i = 0; i < methods.Count; i++)
+        {
+            methods.AddRange([.. methods[i].Next.OfType<MethodBase>().Select(_graph.NodeOf).Except(methods)]);
+        }
+
+        return methods.SelectMany(node => node.Instructions).Where(one => one.Code != OpCodes.Stsfld)
+            .Select(one => one.Operand).OfType<FieldInfo>().Where(IsStaticData).Distinct();
+    }
 
     /// <summary>The position of a function among <see cref="Reached"/>; 0 for that of a library.</summary>
     internal int NumberOf(MethodInfo function) =>

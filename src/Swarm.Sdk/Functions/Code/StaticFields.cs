@@ -1,14 +1,11 @@
 using System.Reflection;
-using System.Reflection.Emit;
-using System.Runtime.Loader;
 using System.Text.Json.Nodes;
-using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
 
 /// <summary>
 /// Ensures at dispatch that a function starts with the same static data as the campaign's program, which its process
-/// has not run.
+/// has not run. The fields that are sent with it need no check.
 /// </summary>
 /// <param name="problems">Receives the fields that would differ.</param>
 /// <param name="warnings">Receives those that differ only because the program has run the same code.</param>
@@ -18,13 +15,12 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
 
     internal const string OnlyForCaches = "That is right for a cache, but not for a counter, a sum or a Random";
 
-    private readonly Dictionary<(Assembly, int), Module> _copies = [];
     private readonly Dictionary<CodeReach, (FieldInfo Field, string? Digest)[]> _checked = [];
     private readonly Dictionary<FieldInfo, (string Here, string Fresh)?> _states = [];
     private readonly HashSet<FieldInfo> _reported = [];
 
     internal static string NameOf(FieldInfo field) =>
-        $"the static field '{field.DeclaringType!.Name}.{ValueContracts.SourceNameOf(field)}'";
+        $"the static field '{StaticSetting.NameOf(field)}'";
 
     /// <summary>The type, name and digest of each field that a call uses.</summary>
     internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf)
@@ -51,7 +47,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
         }
 
         // The digest does not tell two objects of a library apart.
-        if (!field.IsInitOnly && !reach.Assigns(field) && reach.UsesElsewhere(field).Contains(OpCodes.Stsfld))
+        if (!reach.Assigns(field) && reach.IsAssignedElsewhere(field))
         {
             return Refuse(field, "can be assigned outside the function, which sees only its initial value");
         }
@@ -62,7 +58,8 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
         }
 
         // The program can have changed any other field only by running the function's own code. A property shows it.
-        if (field.Name is ['<', ..] || reach.UsesElsewhere(field).Any() || DigestInCopy(field, 2, here) != fresh)
+        if (field.Name is ['<', ..] || reach.UsesElsewhere(field).Any()
+            || FreshCopies.DigestOf(field, 2, here) != fresh)
         {
             return Refuse(field, "has changed, or starts differently each time");
         }
@@ -89,7 +86,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
         try
         {
             string here = StateDigest.Of(field);
-            return (here, field.DeclaringType!.IsGenericType ? here : DigestInCopy(field, 1, here));
+            return (here, field.DeclaringType!.IsGenericType ? here : FreshCopies.DigestOf(field, 1, here));
         }
         catch (Exception elsewhere) when (elsewhere is TargetInvocationException or TypeInitializationException)
         {
@@ -98,17 +95,14 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
         }
     }
 
-    private string DigestInCopy(FieldInfo field, int copy, string here)
+    /// <summary>Refuses a field that is sent to one function and assigned by another, which it would not see.</summary>
+    internal void RefuseHandOvers(IEnumerable<CodeReach> calls)
     {
-        Assembly assembly = field.Module.Assembly;
-        if (!_copies.TryGetValue((assembly, copy), out Module? module))
+        CodeReach[] all = [.. calls];
+        foreach (FieldInfo field in all.SelectMany(one => one.Sent).Distinct()
+            .Where(field => Array.Exists(all, one => one.Assigns(field))))
         {
-            AssemblyLoadContext context = new("fresh");
-            context.Resolving += (_, name) => AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName(name);
-            _copies[(assembly, copy)] = module = (assembly.Location is [_, ..] path ? context.LoadFromAssemblyPath(path)
-                : context.LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)))).ManifestModule;
+            _ = Refuse(field, "is assigned by one function and read by another, which runs in its own process");
         }
-
-        return StateDigest.Like(module.ResolveField(field.MetadataToken)!, here);
     }
 }

@@ -49,6 +49,9 @@ internal sealed class Argument(Campaign scope) : ValueSink
     /// <summary>The variables that its functions capture, each with its source.</summary>
     internal List<(string Name, string Source)> Captured { get; } = [];
 
+    /// <summary>The static fields that are sent with its functions, each with its source.</summary>
+    internal OrderedDictionary<FieldInfo, string> Statics => field ??= [];
+
     /// <summary>The argument that consists of some others.</summary>
     internal static Argument Of(
         Campaign scope, IReadOnlyList<Argument> parts, Func<IEnumerable<JsonNode>, JsonNode> join)
@@ -61,6 +64,10 @@ internal sealed class Argument(Campaign scope) : ValueSink
             whole.Assemblies.UnionWith(part.Assemblies);
             whole.Functions.AddRange(part.Functions);
             whole.Items.UnionWith(part.Items);
+            foreach ((FieldInfo field, string source) in part.Statics)
+            {
+                whole.Statics.TryAdd(field, source);
+            }
         }
 
         whole.Source = whole.Fit(join(parts.Select(part => part.Source.DeepClone())));
@@ -85,10 +92,11 @@ internal sealed class Argument(Campaign scope) : ValueSink
             Items.UnionWith(Placeholders.Any.Matches(Encoding.UTF8.GetString(json)).Select(match => match.Value));
         }
 
+        // Release 0.4.0 would ignore the static fields, but it refuses a graph.
         return Values.Source.OfJson(
             JsonNode.Parse(json, null, new JsonDocumentOptions { MaxDepth = int.MaxValue }),
             written.AliasesAt(),
-            written.IsGraph);
+            written.IsGraph || Statics.Count > 0);
     }
 
     /// <summary>The source itself, or a bundled file with it if it is too large for the log.</summary>
@@ -159,8 +167,20 @@ internal sealed class Argument(Campaign scope) : ValueSink
 
     internal override JsonNode AddFunction(Delegate function)
     {
-        JsonNode described = ++_nesting <= MaxNesting ? Closures.Describe(function, NameOf, Capture)
-            : throw new UnsendableException("a lambda captures itself", "write a local function") { IsNamed = true };
+        if (++_nesting > MaxNesting)
+        {
+            throw new UnsendableException("a lambda captures itself", "write a local function") { IsNamed = true };
+        }
+
+        // A host reads the fields first, because the comparer of a captured set may use them.
+        JsonArray statics = function.Method.DeclaringType is null ? [] : CaptureStatics(function.Method);
+        JsonObject described = Closures.Describe(
+            function, NameOf, (name, value, type) => Capture(name, $"it captures '{name}'", value, type));
+        if (statics.Count > 0)
+        {
+            described["statics"] = statics;
+        }
+
         _nesting--;
         Functions.Add(function.Method);
         return described;
@@ -196,7 +216,29 @@ internal sealed class Argument(Campaign scope) : ValueSink
             && RefPath.IsPlain(name) ? $"{folder}/{name}" : folder;
     }
 
-    private JsonNode Capture(string name, object? value, Type type)
+    // A field may hold a function that uses this field again.
+    private JsonArray CaptureStatics(MethodInfo function)
+    {
+        JsonArray all = [];
+        foreach (FieldInfo field in FunctionCode.Of(function).FieldsToSend.Where(one => Statics.TryAdd(one, "")))
+        {
+            string name = StaticSetting.NameOf(field);
+            JsonNode source = Capture(
+                name, $"it uses {StaticFields.NameOf(field)}", field.GetValue(null), field.FieldType);
+            Statics[field] = TextOf(source);
+            all.Add((JsonNode)new JsonObject
+            {
+                ["name"] = name,
+                ["type"] = NameOf(field.DeclaringType!),
+                ["field"] = field.Name,
+                ["value"] = source,
+            });
+        }
+
+        return all;
+    }
+
+    private JsonNode Capture(string name, string subject, object? value, Type type)
     {
         try
         {
@@ -206,7 +248,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
         }
         catch (UnsendableException bad) when (!bad.IsNamed)
         {
-            throw new UnsendableException($"it captures '{name}', but {bad.Reason}", bad.Remedy) { IsNamed = true };
+            throw new UnsendableException($"{subject}, but {bad.Reason}", bad.Remedy) { IsNamed = true };
         }
     }
 

@@ -155,8 +155,8 @@ internal sealed class CallDraft
         _files.FindChanged() is { } file
             ? [($"its file '{Printable.Of(file)}' has changed since the step was added", "give each version a name")]
         : Problems.Count > 0 || Function.Captured.Count == 0 ? []
-        : Describe().Captured.Except(Function.Captured).Take(1).Select(variable => (
-            $"it captures '{variable.Name}', which has changed since the step was added",
+        : ChangesIn(Describe()).Take(1).Select(subject => (
+            $"{subject}, which has changed since the step was added",
             "pass it as an argument, or copy it to a variable that keeps its value"));
 
     private static JsonNode SourceOf(Argument argument, object? value, Type type) => value switch
@@ -165,6 +165,13 @@ internal sealed class CallDraft
         FutureList list => Source.OfEach(list.Futures.Select(argument.AddFuture)),
         _ => argument.SourceOf(value, type),
     };
+
+    private IEnumerable<string> ChangesIn(Argument now) =>
+    [
+        .. now.Statics.Except(Function.Statics).Concat(Function.Statics.Except(now.Statics))
+            .Select(one => $"it uses {StaticFields.NameOf(one.Key)}"),
+        .. now.Captured.Except(Function.Captured).Select(variable => $"it captures '{variable.Name}'"),
+    ];
 
     // The number of a map's survivors is known only later, so they are a computed list unless this can skip items too.
     private bool FollowsMap(CallDraft map) =>

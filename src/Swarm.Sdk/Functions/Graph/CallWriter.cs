@@ -31,7 +31,9 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
         Argument[] all = [function, .. arguments];
         MethodInfo[] functions = [.. all.SelectMany(one => one.Functions)];
         CodeBundle? code = BundleOf(all.SelectMany(one => one.Assemblies));
-        CallKeys? keys = code is null ? null : KeysOf(code, [.. functions.Distinct()], values);
+        KeyValuePair<FieldInfo, string>[] sent = [.. all.SelectMany(one => one.Statics).DistinctBy(one => one.Key)];
+        CallKeys? keys =
+            code is null ? null : KeysOf(code, [.. functions.Distinct()], values, [.. sent.Select(one => one.Key)]);
 
         // The bundle has the assemblies of these fields already.
         if (keys is not null
@@ -52,7 +54,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 
         if (code is not null)
         {
-            activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs)
+            activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent)).Reads(code.Inputs)
                 .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
             _warnings.Check(activity, keys.Reach, [described, given]);
         }
@@ -73,6 +75,10 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private static string TextOf(JsonNode json) => Argument.TextOf(json)
         .Replace("/", "\\/", StringComparison.Ordinal).Replace("%", "\\u0025", StringComparison.Ordinal);
 
+    // Other values get another warm host, whose caches and compiled code know nothing of these.
+    private static string HostFor(KeyValuePair<FieldInfo, string>[] sent) => sent is [] ? ""
+        : $"-{CodeNode.DigestOf(new(string.Join('\0', sent.Select(one => (one.Key.MetadataToken, one.Value))))).Short}";
+
     // A folder of an activity's outputs brings the files in it.
     private static IEnumerable<Input> WithoutNested(Input[] inputs)
     {
@@ -81,10 +87,16 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             || !RefPath.WithFolders(input.Name ?? "").Skip(1).Any(names.Contains));
     }
 
-    private CallKeys KeysOf(CodeBundle code, MethodInfo[] functions, Type[] values)
+    private CallKeys KeysOf(CodeBundle code, MethodInfo[] functions, Type[] values, FieldInfo[] sent)
     {
-        object[] roots = [code, .. functions, .. values];
-        return _keys.GetValueOrDefault(roots) ?? (_keys[roots] = new(new(code.Graph, functions, values), code));
+        object[] roots = [code, .. functions, .. values, .. sent];
+        if (!_keys.TryGetValue(roots, out CallKeys? keys))
+        {
+            keys = _keys[roots] = new(new(code.Graph, functions, values, sent), code);
+            _statics.RefuseHandOvers(_keys.Values.Select(one => one.Reach));
+        }
+
+        return keys;
     }
 
     private CodeBundle? BundleOf(IEnumerable<Assembly> used)

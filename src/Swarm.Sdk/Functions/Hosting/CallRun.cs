@@ -16,6 +16,7 @@ internal sealed partial class CallRun
     private readonly FileVersions _fileInfos = new();
     private readonly AliasLinker _aliases = new();
     private readonly CodeContext _code;
+    private readonly SentStatics _statics;
     private readonly ValueReader _reader;
     private readonly ResultWriter _writer;
     private readonly string _outputs;
@@ -26,7 +27,7 @@ internal sealed partial class CallRun
 
     private CallRun(CodeContext code)
     {
-        (_code, TypeNames.Hosted) = (code, code);
+        (_code, TypeNames.Hosted, _statics) = (code, code, new(code.TypeOf));
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
         (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
     }
@@ -120,6 +121,7 @@ internal sealed partial class CallRun
             CallForItems(mode, invoke, function, OneByOne(Source.ItemsOf(arguments[0], item!, _reader), function));
         }
 
+        _statics.RequireUnchanged();
         RequireFilesUnchanged(result);
         ChildProcesses.RequireNone();
         _process.Restore();
@@ -227,7 +229,11 @@ internal sealed partial class CallRun
 
     private ValueReader CreateReader() => new(_code.Folder)
     {
-        ReadFunction = (described, type, reader) => Closures.Create(described, type, _code.TypeOf, reader),
+        ReadFunction = (described, type, reader) =>
+        {
+            _statics.Set(described, reader);
+            return Closures.Create(described, type, _code.TypeOf, reader);
+        },
         FillItem = FillItem,
         Given = Environment.GetEnvironmentVariable(FunctionCalls.ValuesVariable)?.Split('\n')
             .Select(line => line.Split(' ', 2)).ToDictionary(line => line[1], line => line[0]),

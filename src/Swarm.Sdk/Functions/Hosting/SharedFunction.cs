@@ -30,7 +30,8 @@ internal sealed class SharedFunction
     /// <exception cref="InvalidOperationException">The last call has changed a captured variable.</exception>
     internal void EndCall()
     {
-        string?[] changed = [.. from one in _captured where HashOf(one.Value, one.Type) != one.Hash select one.Name];
+        string?[] changed =
+            [.. from one in _captured where ValueHash.OrNull(one.Value, one.Type) != one.Hash select one.Name];
         if (changed.OfType<string>().FirstOrDefault() is { } name)
         {
             throw new InvalidOperationException(
@@ -45,26 +46,13 @@ internal sealed class SharedFunction
         }
     }
 
-    private static int? HashOf(object? value, Type type)
-    {
-        try
-        {
-            return ValueHash.Of(value, type);
-        }
-        catch (UnsendableException)
-        {
-            // It could be sent before, so this is a change too.
-            return null;
-        }
-    }
-
     private void Note(string? name, object? value, Type type)
     {
         if (value is not string && !type.IsPrimitive && (name is not null || !_isCalledOnce))
         {
             // A future may be read on any thread, but is never kept.
             int? known = name is null ? null : _kept?.HashOf(value, type);
-            _captured.Enqueue((name, value, type, known ?? HashOf(value, type)));
+            _captured.Enqueue((name, value, type, known ?? ValueHash.OrNull(value, type)));
         }
     }
 }

@@ -103,7 +103,8 @@ internal static partial class TypeNames
             ? own : null;
     }
 
-    private static Assembly? Load(AssemblyLoadContext context, AssemblyName name)
+    /// <summary>An assembly; null if it is missing.</summary>
+    internal static Assembly? Load(AssemblyLoadContext context, AssemblyName name)
     {
         try
         {

@@ -24,6 +24,19 @@ internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
     /// <exception cref="UnsendableException">It is not a value that can be sent.</exception>
     internal static int Of(object? value, Type type) => Read(value, type)._hash.ToHashCode();
 
+    /// <summary>The same, or null if the value cannot be sent.</summary>
+    internal static int? OrNull(object? value, Type type)
+    {
+        try
+        {
+            return Of(value, type);
+        }
+        catch (UnsendableException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The same if it holds no file, future or function, and otherwise null.</summary>
     internal static int? OfData(object? value, Type type) =>
         Read(value, type) is { _isData: true } sink ? sink._hash.ToHashCode() : null;

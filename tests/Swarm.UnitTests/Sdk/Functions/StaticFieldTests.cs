@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk.Functions;
 
-/// <summary>A cache in a static field works, and no other change of one is silent.</summary>
+/// <summary>A cache or a setting in a static field works, and no other change of one is silent.</summary>
 [Collection(nameof(ProcessSettings))]
 public sealed class StaticFieldTests : IDisposable
 {
@@ -21,7 +21,6 @@ public sealed class StaticFieldTests : IDisposable
             static Version? s_model, s_shared;
             static readonly List<int> s_settings = [];
             static readonly long s_seed = Random.Shared.NextInt64();
-            public static Uri Address = new("urn:b");
             public static List<int> Shown { get; } = [];
             public static int Unused { get; set; }
             public static long Of(int n) => s_known.TryGetValue(n, out long v) ? v : s_known[n] = n;
@@ -31,6 +30,8 @@ public sealed class StaticFieldTests : IDisposable
             public static void Configure() => s_settings.Add(1);
             public static int Configured(int n) => s_settings.Count;
             public static long Seeded(int n) => s_seed;
+            public static Random? Draws;
+            public static int Count;
         }
         """;
 
@@ -57,13 +58,44 @@ public sealed class StaticFieldTests : IDisposable
     }
 
     [Theory]
-    [InlineData("S.Configure();", "S.Configured", "'S.s_settings' has changed")]
-    [InlineData("S.Shown.Add(1);", "n => S.Shown.Count", "'S.Shown' has changed")]
-    [InlineData("S.Address = new(\"urn:d\");", "n => S.Address.Scheme", "'S.Address' can be assigned")]
-    [InlineData("", "S.Seeded", "'S.s_seed' has changed, or starts differently")]
-    public async Task A_setting_of_the_program_is_refused(string use, string function, string problem)
+    [InlineData("S.Configure();", "S.Configured", "S.s_settings = [1]")]
+    [InlineData("S.Shown.Add(2);", "n => S.Shown.Count", "S.Shown = [2]")]
+    [InlineData("S.Unused = 3;", "n => S.Unused", "S.Unused = 3")]
+    [InlineData("int.TryParse(\"4\", out S.Count);", "n => S.Count", "S.Count = 4")]
+    [InlineData("", "S.Seeded", "S.s_seed = ")]
+    public async Task A_setting_of_the_program_is_sent(string use, string function, string shown)
     {
-        Campaign campaign = _programs.Run($"{use} _ = c.Step(\"a\").Call({function}, 1);", Types).Campaign;
+        ActivitySpec call = await CallOfAsync(use, function);
+
+        Assert.StartsWith(shown, CallDetails.Of(call, null)!.Arguments[^1]);
+    }
+
+    [Fact]
+    public async Task Another_value_gets_another_key_and_another_host()
+    {
+        ActivitySpec[] calls =
+        [
+            await CallOfAsync("S.Count = int.Parse(direct.GetValueOrDefault(\"\", \"1\"));", "n => S.Count"),
+            await CallOfAsync("S.Count = 1;", "n => S.Count"),
+            await CallOfAsync("S.Count = 2;", "n => S.Count"),
+        ];
+
+        Assert.Equal(CallKey.Of(calls[0]), CallKey.Of(calls[1]));
+        Assert.NotEqual(CallKey.Of(calls[1]), CallKey.Of(calls[2]));
+        Assert.Equal(2, calls.DistinctBy(one => one.Environment[FunctionCalls.CodeVariable].Split('-')[1]).Count());
+    }
+
+    [Theory]
+    [InlineData("S.Draws = new(1);", "n => S.Draws!.Next()", "", "'S.Draws', but the type Random cannot be sent")]
+    [InlineData("S.Count = 1;", "n => S.Count", "S.Count = 2;", "'S.Count', which has changed since the step")]
+    [InlineData("S.Configure();", "S.Configured", "S.Configure();", "'S.s_settings', which has changed since")]
+    [InlineData("S.Shown.Add(1);", "n => S.Shown.Count", "S.Shown.Clear();", "'S.Shown', which has changed since")]
+    [InlineData("", "S.Configured", "S.Configure();", "'S.s_settings' has changed")]
+    [InlineData("S.Count = 1;", "n => S.Count++", "", "'S.Count' has changed")]
+    [InlineData("", "n => S.Count", "_ = c.Step(\"b\").Call(() => S.Count = 1);", "assigned by one function")]
+    public async Task A_field_that_would_differ_is_refused(string use, string function, string later, string problem)
+    {
+        Campaign campaign = _programs.Run($"{use} _ = c.Step(\"a\").Call({function}, 1); {later}", Types).Campaign;
 
         CampaignInvalidException refusal =
             await Assert.ThrowsAsync<CampaignInvalidException>(() => campaign.FreezeAsync(default));
@@ -89,4 +121,8 @@ public sealed class StaticFieldTests : IDisposable
         Assert.Contains(name, first);
         Assert.Equal(first, ProcessOutcome.DescribeSuccess($"x{FunctionCalls.Warned}{watch.End(call)}\n").Warning);
     }
+
+    private async Task<ActivitySpec> CallOfAsync(string use, string function) =>
+        (await _programs.Run($"{use} _ = c.Step(\"a\").Call({function}, 1);", Types).Campaign.FreezeAsync(default))
+            .Graph.Activities[0];
 }
