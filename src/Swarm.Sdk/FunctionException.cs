@@ -1,10 +1,14 @@
 namespace Swarm.Sdk;
 
 /// <summary>A future has no value, because its activity or an earlier one did not complete.</summary>
+/// <remarks>
+/// If a function threw, <see cref="Exception.InnerException"/> has the type and the message of that exception, but none
+/// of its other properties.
+/// </remarks>
 public sealed class FunctionException : SwarmException
 {
     internal FunctionException(ErrorCode code, string message, string activity, StatusFacts cause)
-        : base(code, message) =>
+        : base(code, message, Functions.Results.ThrownException.Of(cause)) =>
         (Activity, TypeName, Location) = (activity, cause.Exception, cause.Exception.Length > 0 ? cause.Location : "");
 
     /// <summary>The name of the activity that is the cause.</summary>

@@ -7,6 +7,9 @@ namespace Swarm.Sdk.Functions.Hosting;
 /// <summary>Prints a function's exception, and last the line that becomes the failure's message.</summary>
 internal static class ExceptionReport
 {
+    /// <summary>What follows the message of an exception about a missing file.</summary>
+    internal const string FileHint = " A function gets only the files that it takes, captures or names in a string.";
+
     private const int MaxMessageLength = 1000;
 
     private static readonly string[] s_ownFrames =
@@ -34,7 +37,7 @@ internal static class ExceptionReport
 
         string message = Printable.Of(failure.Message.ReplaceLineEndings(" "), MaxMessageLength);
         message += failure is DirectoryNotFoundException or FileNotFoundException { FileName: ['/', ..] }
-            ? " A function gets only the files that it takes or captures." : "";
+            ? FileHint : "";
         Type type = failure.GetType();
         string? name = type.IsGenericType ? type.Name : type.FullName;
         error.WriteLine($"{FunctionCalls.Threw}{name}{PlaceOf(failure)}: {message}");

@@ -69,12 +69,34 @@ internal static partial class TypeNames
                 $"a value names the type '{Printable.Of(name, 200)}', which is no {declared.Name} of this campaign");
     });
 
+    /// <summary>The exception of .NET, the campaign or its packages that has a full name; null for none.</summary>
+    /// <remarks>A finalizer would run on fields that no constructor has set.</remarks>
+    internal static Type? FindException(string name) => Known(typeof(object).Assembly).Where(one => !IsSwarm(one))
+        .Select(one => one.GetType(name)).FirstOrDefault(type => type is { IsAbstract: false, IsGenericType: false }
+            && type.IsAssignableTo(typeof(Exception))
+            && type.GetMethod("Finalize", BindingFlags.Instance | BindingFlags.NonPublic, [])!.DeclaringType
+                == typeof(object));
+
     private static bool IsSwarm(Assembly assembly) =>
         assembly == typeof(Campaign).Assembly || assembly == typeof(Digest).Assembly;
 
     // The code of a generic type may create objects of its arguments.
     private static bool MayArrive(Type type) => Shape.Of(type).Kind != ShapeKind.Refused
         && Array.TrueForAll(type.HasElementType ? [type.GetElementType()!] : type.GenericTypeArguments, MayArrive);
+
+    private static IEnumerable<Assembly> Known(Assembly first)
+    {
+        // The list grows while it is read.
+        List<Assembly> known = [first, typeof(Campaign).Assembly, typeof(Digest).Assembly, .. Sent];
+        for (int i = 0; i < known.Count; i++)
+        {
+            Assembly one = known[i];
+            yield return one;
+            known.AddRange([.. (CodeBundle.IsInstalled(one) ? [] : one.GetReferencedAssemblies())
+                .Select(other => Load(AssemblyLoadContext.GetLoadContext(one)!, other))
+                .OfType<Assembly>().Except(known)]);
+        }
+    }
 
     private static Assembly? FindAssembly(string name, Assembly declared)
     {
@@ -84,18 +106,9 @@ internal static partial class TypeNames
                 || AssemblyLoadContext.GetLoadContext(hosted) != AssemblyLoadContext.Default) ? hosted : null;
         }
 
-        // The list grows while it is read.
-        List<Assembly> known = [declared, typeof(Campaign).Assembly, typeof(Digest).Assembly, .. Sent];
-        for (int i = 0; i < known.Count; i++)
+        if (Known(declared).FirstOrDefault(one => one.GetName().Name == name) is { } found)
         {
-            if (known[i] is var one && one.GetName().Name == name)
-            {
-                return one;
-            }
-
-            known.AddRange([.. (CodeBundle.IsInstalled(one) ? [] : one.GetReferencedAssemblies())
-                .Select(other => Load(AssemblyLoadContext.GetLoadContext(one)!, other))
-                .OfType<Assembly>().Except(known)]);
+            return found;
         }
 
         return name.StartsWith("System.", StringComparison.Ordinal)
