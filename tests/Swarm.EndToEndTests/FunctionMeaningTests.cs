@@ -256,6 +256,40 @@ public sealed class FunctionMeaningTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task Paths_in_strings_and_exceptions_mean_what_they_mean_in_the_program()
+    {
+        const string Program = """
+            var c = new Swarm.Sdk.Campaign("paths");
+            var each = c.Step("each").Map(Directory.GetFiles("data").Order(), path => File.ReadAllText(path));
+            var named = c.Step("named").Map([1, 2], n => File.ReadAllText($"data/{n}.txt") + S.Head);
+            var whole = c.Step("whole").Call(path => File.ReadAllText(path), Path.GetFullPath("data/1.txt"));
+            var own = c.Step("own").Call(n => n > 0 ? throw new Diverged(n) : n, 7);
+            c.Step("over").Call((a, b) => File.WriteAllText(b, File.ReadAllText(a)), "data/1.txt", "head");
+            c.Step("beside").Call(path => File.WriteAllText($"{path}.out", File.ReadAllText(path)), "data/2.txt");
+            await c.DispatchAsync();
+            Console.WriteLine($"= {string.Concat(await each)} {string.Concat(await named)} {await whole}");
+            try { await own; }
+            catch (Exception e) when (e.InnerException is Diverged inner) { Console.WriteLine($"= {inner.Message}"); }
+            static class S { public static readonly string Head = File.ReadAllText("head"); }
+            class Diverged(int step) : Exception($"at {step}");
+            """;
+        await using TestHome home = new();
+        Directory.CreateDirectory(home.File("data"));
+        _ = (home.File("data/1.txt", "a"), home.File("data/2.txt", "b"), home.File("head", "-"));
+
+        CommandResult first = await RunAsync(home, Program, "--local");
+        home.File("data/1.txt", "c");
+        CommandResult second = await RunAsync(home, Program, "--local", "--resume");
+
+        Assert.Equal(["= ab a-b- a", "= at 7"], LinesOf(first));
+        Assert.Equal(["= cb c-b- c", "= at 7"], LinesOf(second));
+        Assert.All(["changed 'head', which is only a copy", "2.txt.out"], text => Assert.Contains(text, first.Output));
+        Assert.Equal("-", File.ReadAllText(home.File("head")));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
         await using TestHome home = new();

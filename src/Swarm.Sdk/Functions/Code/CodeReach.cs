@@ -51,6 +51,9 @@ internal sealed class CodeReach
         }
     }
 
+    /// <summary>The call's function, and those in its values.</summary>
+    internal IReadOnlyList<MethodInfo> Functions => _functions;
+
     /// <summary>The nearest come first. Each has the name of the member that its author has written it in.</summary>
     internal IReadOnlyList<(CodeNode Node, string Label)> Reached => _reached;
 

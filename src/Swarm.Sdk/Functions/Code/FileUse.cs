@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -7,14 +8,29 @@ namespace Swarm.Sdk.Functions.Code;
 /// <summary>Finds where a call's code uses a path that does not come from a file that is sent.</summary>
 internal sealed class FileUse
 {
+    // A path may be a word of a command or of a connection string.
+    private static readonly char[] s_separators = [' ', '\n', '=', ';', ',', '"', '\'', '<', '>', '|'];
+
     private readonly CodeNode[] _methods;
+    private readonly List<(string What, Kind Kind, string[] Literals, bool IsGiven)> _blind = [];
 
     internal FileUse(CodeReach reach)
     {
         _methods = [.. reach.Reached.Select(one => one.Node).Where(node => node.Member is MethodBase)];
-        StartsOthers = reach.UsesPackage || _methods.SelectMany(node => node.Instructions)
-            .Any(one => (one.Operand as MemberInfo)?.DeclaringType == typeof(System.Diagnostics.Process));
+        object[] operands = [.. _methods.SelectMany(node => node.Instructions).Select(one => one.Operand)];
+        Kind[] kinds = [.. operands.OfType<MethodBase>().Concat(reach.Functions).Select(KindOf)];
+        StartsPrograms = operands.OfType<MemberInfo>().Any(one => one.DeclaringType == typeof(Process));
+        StartsOthers = reach.UsesPackage || StartsPrograms;
+        Opens = Array.Exists(kinds, kind => kind >= Kind.Append);
+        Writes = Array.Exists(kinds, kind => kind is Kind.Write or Kind.Append)
+            || operands.OfType<ConstructorInfo>().Any(one => one.DeclaringType == typeof(FileStream))
+            || operands.OfType<MethodInfo>().Any(one => one.ReturnType == typeof(StreamWriter)
+                || (one.ReturnType == typeof(FileStream) && one.Name != nameof(File.OpenRead)));
+        ReadsByName = reach.Functions.Any(function => KindOf(function) >= Kind.Read);
+        Literals = [.. operands.OfType<string>().Distinct()];
+        Patterns = [.. _methods.SelectMany(TextPatterns.In)];
         bool catches = Array.Exists(_methods, node => CatchesAbsence((MethodBase)node.Member!));
+        (HashSet<string> read, HashSet<string> appended) = ([], []);
         foreach ((CodeNode node, string label) in reach.Reached)
         {
             bool asks = node.Instructions.Exists(one => one.Operand is MethodInfo { Name: "get_Exists" });
@@ -22,17 +38,21 @@ internal sealed class FileUse
             foreach ((int index, (_, object operand)) in node.Instructions.Index())
             {
                 Kind kind = operand is MethodBase method ? KindOf(method) : Kind.None;
-                Written.UnionWith(kind == Kind.Write ? texts : []);
+                (kind switch { Kind.Write => Written, Kind.Append => appended, >= Kind.Read => read, _ => null })
+                    ?.UnionWith(texts.Except(read));
                 texts = kind != Kind.None ? [] : operand is string text ? [.. texts.TakeLast(3), text] : texts;
                 string[] literals = kind >= Kind.Read ? LiteralsOf(node, index) : [];
                 if (kind >= Kind.Read && (literals is [_, ..] || !IsSent(node, index, [])))
                 {
                     ReadsByName = true;
-                    Blind ??= (kind != Kind.Read || catches || asks) && MayFindFile(kind, literals)
-                        ? $"{NameOf((MethodBase)operand)} in '{label}'" : null;
+                    string what = $"{NameOf((MethodBase)operand)} in '{label}'";
+                    _blind.AddRange(kind == Kind.Read && !catches && !asks ? []
+                        : [(what, kind, literals, IsGiven(reach, node, index))]);
                 }
             }
         }
+
+        Written.UnionWith(appended.Except(read));
     }
 
     private enum Kind
@@ -52,11 +72,37 @@ internal sealed class FileUse
     /// <summary>Whether it runs a package or a program, which may read any path that it is given.</summary>
     internal bool StartsOthers { get; }
 
-    /// <summary>The first use that would go on without a file that it may find here; null for none.</summary>
-    internal string? Blind { get; }
+    /// <summary>Whether it starts a program, whose command line may have paths.</summary>
+    internal bool StartsPrograms { get; }
+
+    /// <summary>Whether it reads, tests, lists or appends to any path.</summary>
+    internal bool Opens { get; }
+
+    /// <summary>Whether it writes any file.</summary>
+    internal bool Writes { get; }
+
+    internal string[] Literals { get; }
+
+    /// <inheritdoc cref="TextPatterns.In"/>
+    internal (string Start, string Pattern)[] Patterns { get; }
 
     /// <summary>The literals that may name files which it writes itself.</summary>
     internal HashSet<string> Written { get; } = [];
+
+    /// <summary>A text, and its parts that may be paths for a program or a package.</summary>
+    internal static string[] WordsOf(string text) => [text, .. text.Split(s_separators)];
+
+    /// <summary>The first use that would go on without a file that it may find here; null for none.</summary>
+    /// <param name="staged">The strings of the call whose files are sent.</param>
+    internal string? FindBlind(IReadOnlySet<string> staged) => _blind.Find(use =>
+        !(use.Literals is [var path, ..] ? staged.Contains(path) : use.IsGiven && staged.Count > 0)
+        && MayFindFile(use.Kind, use.Literals)).What;
+
+    // Nothing is called before it, so its path is an argument or a captured variable of the call.
+    private static bool IsGiven(CodeReach reach, CodeNode node, int index) =>
+        reach.Functions.Any(node.Member!.HasSameMetadataDefinitionAs)
+        && !node.Instructions.Take(index).Any(one => one.Operand is MethodBase)
+        && node.Instructions[index].Code != System.Reflection.Emit.OpCodes.Ldftn;
 
     private static string NameOf(MethodBase method) =>
         method.IsConstructor ? method.DeclaringType!.Name : $"{method.DeclaringType!.Name}.{method.Name}";
@@ -79,6 +125,10 @@ internal sealed class FileUse
         ("System.IO.File", _) or ("System.IO.StreamWriter", ".ctor") => Kind.Write,
         ("System.IO.FileInfo" or "System.IO.FileStream" or "System.IO.StreamReader", ".ctor")
             when method.GetParameters()[0].ParameterType == typeof(string) => Kind.Read,
+        ("System.IO.Compression.ZipFile", _) => Kind.Read,
+        ("System.Xml.Linq.XDocument" or "System.Xml.Linq.XElement" or "System.Xml.XmlDocument", "Load")
+            or ("System.Xml.XmlReader", "Create")
+            when method.GetParameters() is [{ Name: "uri" or "filename" or "inputUri" }, ..] => Kind.Read,
         _ => Kind.None,
     };
 

@@ -29,8 +29,12 @@ internal sealed class FunctionCode
                 _settings = [.. _settings, .. found];
                 reach = new(graph, [function], _settings.Select(one => one.Field.FieldType));
             }
+
+            Files = new(reach);
         }
     }
+
+    internal FileUse Files { get; }
 
     /// <summary>The static fields that it only reads, and that a host would not have as the program does now.</summary>
     internal IEnumerable<FieldInfo> FieldsToSend => _settings.Where(one => one.MustBeSent()).Select(one => one.Field);

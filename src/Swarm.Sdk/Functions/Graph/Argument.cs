@@ -52,6 +52,9 @@ internal sealed class Argument(Campaign scope) : ValueSink
     /// <summary>The static fields that are sent with its functions, each with its source.</summary>
     internal OrderedDictionary<FieldInfo, string> Statics => field ??= [];
 
+    /// <summary>The user's files that its strings name.</summary>
+    internal HashSet<NamedPath> Paths => field ??= [];
+
     /// <summary>The argument that consists of some others.</summary>
     internal static Argument Of(
         Campaign scope, IReadOnlyList<Argument> parts, Func<IEnumerable<JsonNode>, JsonNode> join)
@@ -64,6 +67,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
             whole.Assemblies.UnionWith(part.Assemblies);
             whole.Functions.AddRange(part.Functions);
             whole.Items.UnionWith(part.Items);
+            whole.Paths.UnionWith(part.Paths);
             foreach ((FieldInfo field, string source) in part.Statics)
             {
                 whole.Statics.TryAdd(field, source);

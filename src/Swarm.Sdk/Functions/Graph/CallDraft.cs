@@ -90,6 +90,7 @@ internal sealed class CallDraft
         }
 
         Function.Aliases = null;
+        PathFinder.AddTo(_scope, [Function, .. Arguments], _files);
         return this;
     }
 
@@ -104,6 +105,7 @@ internal sealed class CallDraft
             _ => (new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]), null),
         });
         Function.Aliases = null;
+        PathFinder.AddTo(_scope, [Function, .. (_items as CallItems.Given)?.All ?? []], _files);
         if (_list is not null)
         {
             Function.AddSubtypesOf(_list.Call);

@@ -29,6 +29,8 @@ internal abstract class CallItems(Type type)
 
         internal override int Count => items.Length;
 
+        internal IReadOnlyList<Argument> All => items;
+
         internal bool WritesFiles { get; } = items.Any(item => item.Outputs.Count > 0);
 
         // Unlike a position, an item's name or values still name its activity when others come and go.

@@ -1,6 +1,4 @@
 using System.Reflection;
-using System.Text;
-using System.Text.Json;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 
@@ -15,9 +13,6 @@ internal sealed class CallWarnings(List<string> warnings)
     private const int MaxBundledBytes = 1 << 20;
     private const int MaxTextLength = 4096;
 
-    // A path may be a word of a command or of a connection string.
-    private static readonly char[] s_separators = [' ', '\n', '=', ';', ',', '"', '\'', '<', '>', '|'];
-
     // Null once a function has its warning.
     private readonly Dictionary<CodeReach, FileUse?> _uses = [];
     private readonly HashSet<(CodeReach, string)> _read = [];
@@ -31,7 +26,8 @@ internal sealed class CallWarnings(List<string> warnings)
     /// <param name="call">An activity, with its inputs.</param>
     /// <param name="reach">Its code.</param>
     /// <param name="values">The JSON of its function and its arguments.</param>
-    internal void Check(Activity call, CodeReach reach, string[] values)
+    /// <param name="staged">The strings whose files it gets.</param>
+    internal void Check(Activity call, CodeReach reach, string[] values, IReadOnlySet<string> staged)
     {
         bool isFirst = !_uses.TryGetValue(reach, out FileUse? use);
         (string Text, MemberInfo? Next)[] literals = isFirst ? [.. LiteralsOf(reach)] : [];
@@ -49,17 +45,24 @@ internal sealed class CallWarnings(List<string> warnings)
 
         string? path = literals.Select(one => one.Text)
             .Where(text => text is not ['/', ..] || OutsidePaths.MayBeData(text))
-            .Concat(values.SelectMany(json => TextsIn(Encoding.UTF8.GetBytes(json), reach)))
-            .Select(text => FindPath(text, call, use)).FirstOrDefault(found => found is not null);
-        if (path is not null || use.Blind is not null)
+            .Concat(values.SelectMany(
+                json => ValueTexts.In(json, name => _read.Add((reach, name)) ? MaxBundledBytes : 0)))
+            .Select(text => FindPath(text, call, use, staged)).FirstOrDefault(found => found is not null);
+        if ((path ?? use.FindBlind(staged)) is { } cause)
         {
             _uses[reach] = null;
-            Warn(call, path is not null
-                ? $"has '{Printable.Of(path)}' as a string, so the file is not sent, and --resume does not notice its "
-                    + "changes; pass a UserFile"
-                : $"looks for files with {Printable.Of(use.Blind!)}, but does not run in your folder, and gets only "
-                    + "the files that it takes or captures; pass a UserFile, or look outside the function");
+            Warn(call, path is not null ? $"has '{Printable.Of(path)}' as a string, {AdviceFor(path, use)}"
+                : $"looks for files with {Printable.Of(cause)}, but does not run in your folder, and gets only the "
+                    + "files that it takes, captures or names; pass a UserFile, or look outside the function");
         }
+    }
+
+    private static string AdviceFor(string path, FileUse use)
+    {
+        const string ToRead = "to read it, pass a UserFile";
+        const string ToWrite = "to write it, make a Result(PATH) outside the function and use its Path";
+        return (path is ['/', ..] ? "which means that path on the host that runs it; " : "but that is not sent; ")
+            + (!use.Writes ? ToRead : use.ReadsByName || use.StartsOthers ? $"{ToRead}; {ToWrite}" : ToWrite);
     }
 
     private static IEnumerable<(string Text, MemberInfo? Next)> LiteralsOf(CodeReach reach) =>
@@ -85,16 +88,18 @@ internal sealed class CallWarnings(List<string> warnings)
     private void Warn(Activity call, string what) =>
         warnings.AddRange(_warnings++ < MaxWarnings ? [$"'{Printable.Of(call.Name, 60)}' {what}"] : []);
 
-    private string? FindPath(string text, Activity call, FileUse use)
+    private string? FindPath(string text, Activity call, FileUse use, IReadOnlySet<string> staged)
     {
         if (text is ['/', ..] && _lookups++ < MaxLookups && File.Exists(text))
         {
             return text;
         }
 
-        string[] words = text.Length > MaxTextLength ? []
-            : use.StartsOthers ? [text, .. text.Split(s_separators)] : use.ReadsByName ? [text] : [];
-        return Array.Find(words, word => IsHere(word, use.ReadsByName) && !IsDeclared(word, call, use));
+        string[] words = text.Length > MaxTextLength || staged.Contains(text) ? []
+            : use.StartsOthers ? FileUse.WordsOf(text) : use.ReadsByName ? [text] : [];
+        return Array.Find(
+            words,
+            word => !staged.Contains(word) && IsHere(word, use.ReadsByName) && !IsDeclared(word, call, use));
     }
 
     // The rest of a path may be computed, so its first folder is enough.
@@ -104,29 +109,4 @@ internal sealed class CallWarnings(List<string> warnings)
             && _lookups++ < MaxLookups && (mayBeStart ? Path.Exists(path) : File.Exists(path)),
         _ => Entries.Contains(first) && (mayBeStart || File.Exists(path)),
     };
-
-    // The strings in some JSON, and at the start of the bundled values that it names.
-    private List<string> TextsIn(ReadOnlySpan<byte> json, CodeReach reach)
-    {
-        List<string> texts = [];
-        Utf8JsonReader reader = new(json, isFinalBlock: false, new(new JsonReaderOptions { MaxDepth = int.MaxValue }));
-        for (bool isBundled = false; reader.Read();)
-        {
-            if (reader.TokenType == JsonTokenType.String && reader.GetString() is { } text)
-            {
-                texts.AddRange(isBundled && File.Exists(GeneratedFiles.PathOf(text)) && _read.Add((reach, text))
-                    ? TextsIn(ReadStart(GeneratedFiles.PathOf(text)!), reach) : [text]);
-            }
-
-            isBundled = reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("bundled"u8);
-        }
-
-        return texts;
-    }
-
-    private static byte[] ReadStart(string path)
-    {
-        using BinaryReader file = new(File.OpenRead(path));
-        return file.ReadBytes((int)Math.Min(file.BaseStream.Length, MaxBundledBytes));
-    }
 }

@@ -14,6 +14,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems, warnings);
     private readonly CallSource _source = new();
+    private readonly PathStager _paths = new();
     private readonly CallWarnings _warnings = new(warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
@@ -42,10 +43,11 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             call["statics"] = statics;
         }
 
+        Argument named = _paths.Stage(activity, call, all);
         string described = TextOf(call);
         string given = TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())]));
         activity.Env(FunctionCalls.CallVariable, described).Env(FunctionCalls.ArgumentsVariable, given)
-            .Reads(WithoutNested([.. all.SelectMany(one => one.Inputs).Distinct()]));
+            .Reads(WithoutNested([.. all.Append(named).SelectMany(one => one.Inputs).Distinct()]));
         (_zone ??= new()).AddTo(activity);
         foreach (string item in all.SelectMany(one => one.Items))
         {
@@ -56,7 +58,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
         {
             activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent)).Reads(code.Inputs)
                 .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
-            _warnings.Check(activity, keys.Reach, [described, given]);
+            _warnings.Check(activity, keys.Reach, [described, given], named.Paths.Select(one => one.Text).ToHashSet());
         }
     }
 

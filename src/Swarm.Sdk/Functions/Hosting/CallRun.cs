@@ -14,6 +14,7 @@ internal sealed partial class CallRun
     private readonly ProcessState _process = new();
     private readonly FileVersions _inputs = new();
     private readonly FileVersions _fileInfos = new();
+    private readonly FileVersions _named = new();
     private readonly AliasLinker _aliases = new();
     private readonly CodeContext _code;
     private readonly SentStatics _statics;
@@ -104,6 +105,7 @@ internal sealed partial class CallRun
         _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
+        WatchNamedFiles(call);
         SharedFunction function = new(
             onCapture => ReadFunction(call.GetProperty("function"), type, onCapture),
             mode == CallMode.Call,
@@ -125,11 +127,28 @@ internal sealed partial class CallRun
         RequireFilesUnchanged(result);
         ChildProcesses.RequireNone();
         _process.Restore();
-        if (_code.Statics.End(call) is { } warning)
+        if (string.Join(" Also, ", new[] { _code.Statics.End(call), FindLostWrite() }.OfType<string>())
+            is [_, ..] warning)
         {
             Console.Error.WriteLine($"{FunctionCalls.Warned}{warning}");
         }
     }
+
+    private void WatchNamedFiles(JsonElement call)
+    {
+        string[] names = !call.TryGetProperty("files", out JsonElement source) ? []
+            : (string[])Source.Read(source, typeof(string[]), new(_code.Folder))!;
+        foreach (string path in names.Select(_reader.PathOf).SelectMany(path => !Directory.Exists(path) ? [path]
+            : Directory.GetFileSystemEntries(path, "*", SearchOption.AllDirectories).Append(path)))
+        {
+            _named.Add(path);
+            NoteFile(path, typeof(FileInfo));
+        }
+    }
+
+    private string? FindLostWrite() => _named.FindChanged() is not { } name ? null
+        : $"the function has changed '{Printable.Of(name, 80)}', which is only a copy of your file. To keep what it "
+            + "writes, make a Result(PATH) outside the function and use its Path.";
 
     private object ReadFunction(JsonElement source, Type type, Action<string?, object?, Type> onCapture)
     {
