@@ -45,7 +45,8 @@ internal sealed record CallDetails(string Method, string Source, IReadOnlyList<s
                 [.. arguments],
                 Printable.Of(ExportRedactor.Text(value), LoggedValues.MaxBytes));
         }
-        catch (Exception bad) when (bad is JsonException or InvalidOperationException or KeyNotFoundException)
+        catch (Exception bad) when (bad is JsonException or InvalidOperationException or KeyNotFoundException
+            or FormatException)
         {
             // Any client can set these variables.
             return null;
@@ -89,10 +90,16 @@ internal sealed record CallDetails(string Method, string Source, IReadOnlyList<s
         { Name: "json" or "graph" } => ValueOf(source.GetProperty("json")),
         { Name: "result" or "folder", Value: var path } => $"the value of '{ActivityOf($"{path}")}'",
         { Name: "each", Value: var items } => $"[{string.Join(", ", items.EnumerateArray().Select(TextOf))}]",
-        { Name: "lists", Value: var lists } => $"{source.GetProperty("take")} item(s) from index "
-            + $"{source.GetProperty("skip")} of {string.Join(", ", lists.EnumerateArray().Select(TextOf))}",
+        { Name: "lists", Value: var lists } => RangeOf(
+            [.. lists.EnumerateArray().Select(one => $"'{ActivityOf($"{one.EnumerateObject().First().Value}")}'")],
+            source.GetProperty("skip").GetInt32(),
+            source.GetProperty("take").GetInt32()),
         _ => "(too large to show)",
     };
+
+    private static string RangeOf(string[] activities, int skip, int take) =>
+        (take == 1 ? $"result {skip + 1L}" : $"results {skip + 1L} to {(long)skip + take}")
+        + $" of {string.Join(", ", activities)}";
 
     // The stored text has escapes that a reader does not need. A captured future is stored as its source.
     private static string ValueOf(JsonElement json) => json.ValueKind switch

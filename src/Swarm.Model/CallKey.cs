@@ -18,6 +18,23 @@ internal sealed record CallKey(string Values, string Code, string Members)
     /// <summary>The folder of the assemblies, in the working directory.</summary>
     internal const string CodeFolder = ".swarm-code";
 
+    /// <summary>What precedes the name of the method that has a lambda, among the <see cref="Members"/>.</summary>
+    internal const string Lambda = "lambda:";
+
+    /// <summary>What precedes the path of a file of the build there.</summary>
+    internal const string File = "file:";
+
+    /// <summary>What messages call one of the <see cref="Members"/>.</summary>
+    internal static string Describe(string name) => name switch
+    {
+        _ when name.StartsWith(Lambda, StringComparison.Ordinal) =>
+            $"a lambda in '{Printable.Of(name[Lambda.Length..])}'",
+        _ when IsFile(name) => $"the file '{Printable.Of(name[File.Length..])}' of the build",
+        _ => $"'{Printable.Of(name)}'",
+    };
+
+    internal static bool IsFile(string name) => name.StartsWith(File, StringComparison.Ordinal);
+
     /// <summary>The key of an activity; null if it has none.</summary>
     internal static CallKey? Of(ActivitySpec spec) =>
         spec.Environment.GetValueOrDefault(Variable)?.Split(' ', 3) is [var values, var code, .. var members]

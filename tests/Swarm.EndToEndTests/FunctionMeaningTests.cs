@@ -290,6 +290,32 @@ public sealed class FunctionMeaningTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_function_has_the_formats_that_the_program_had_when_its_step_was_added()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            using System.Globalization;
+            var c = new Swarm.Sdk.Campaign("culture");
+            var before = c.Step("before").Call(Format, "1,5");
+            CultureInfo.DefaultThreadCurrentCulture = new("")
+            {
+                NumberFormat = { NumberDecimalSeparator = ",", NumberGroupSeparator = ".", NumberGroupSizes = [2] },
+                DateTimeFormat = { DateSeparator = ".", ShortDatePattern = "dd/MM/yyyy" },
+            };
+            var all = c.Step("all").Map(Enumerable.Repeat("1,5", 300), text => Task.Run(() => Format(text)));
+            await c.DispatchAsync();
+            Console.WriteLine($"= {await before}");
+            Console.WriteLine($"= {(await all).Append(Format("1,5")).Distinct().Single()}");
+            static string Format(string text) => $"{double.Parse(text) * 1000:N1} {new DateTime(2027, 1, 4):d}";
+            """, "--local");
+
+        Assert.Equal(["= 15,000.0 01/04/2027", "= 15.00,0 04.01.2027"], LinesOf(result));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
         await using TestHome home = new();
@@ -302,6 +328,7 @@ public sealed class FunctionMeaningTests
             c.Step("log").Call(() => log.Add("done"));
             c.Step("write").Call(() => File.WriteAllText("table.csv", File.ReadAllText("{{home.File("k", "1")}}")));
             c.Step("scale").Call(() => S.Scale.Value);
+            c.Step("sort").Call(all => Array.Sort(all), new[] { 2, 1 });
             await c.DispatchAsync();
             static class S
             {
@@ -312,6 +339,7 @@ public sealed class FunctionMeaningTests
         Assert.All(
             ["3 failed", "captured 'sums'", "captured 'log'", "outputs: 'table.csv'", "'S.Scale' has another value"],
             text => Assert.Contains(text, result.Output));
+        Assert.Contains("changed its copy of argument 1 and returns nothing", result.Output);
         Assert.All(["as a string", "reads the variable SCALE"], text => Assert.Contains(text, result.Error));
     }
 }

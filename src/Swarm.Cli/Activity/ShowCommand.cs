@@ -38,7 +38,7 @@ internal static class ShowCommand
     {
         (ActivitySummary summary, CallDetails? call) = (report.Summary, report.Call);
         string fetchLine = Leftovers.FetchLine(campaign) + context.AgentFlag;
-        bool hidesEncoding = call is not null && context.Form == OutputForm.Table;
+        bool hidesEncoding = report.IsOfFunction && context.Form == OutputForm.Table;
         return new Report()
             .Field("activity", "activity", summary.Name)
             .Field("index", "index", new Cell((long)summary.Index, $"@{summary.Index}"))
@@ -56,7 +56,7 @@ internal static class ShowCommand
             })
             .Field("value", "value", ValueOf(report, campaign, context))
             .Field("inputs", "reads", Cell.Of(report.AuthorsInputs) with { Value = report.Inputs })
-            .Field("declaredOutputs", "writes", Cell.Of(report.DeclaredOutputs))
+            .Field("declaredOutputs", "writes", Cell.Of(report.AuthorsOutputs) with { Value = report.DeclaredOutputs })
             .Field("agent", "agent", summary.Agent)
             .Field("attempts", "attempts", CampaignReports.AttemptsOf(summary))
             .Field("waitedMicros", "waited", Cell.Of(summary.Waited))
@@ -70,7 +70,7 @@ internal static class ShowCommand
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
             .Fields(summary.Facts, FactColumns.Of<StatusFacts>(facts => facts))
             .Table("variables", "variables", Grid.Of(
-                report.Variables.Where(variable => !(hidesEncoding && CallKey.IsGenerated(variable.Key)))
+                report.Variables.Where(variable => !(hidesEncoding && IsEncoding(variable.Key)))
                     .OrderBy(variable => variable.Key, StringComparer.Ordinal),
                 new Column<KeyValuePair<string, string>>("name", "name", variable => Cell.Of(variable.Key)),
                 new("value", "value", variable => Cell.Of(variable.Value))))
@@ -82,6 +82,8 @@ internal static class ShowCommand
             .Table("history", "history", History(report.History))
             .WithQuiet(summary.State.ToString());
     }
+
+    private static bool IsEncoding(string variable) => variable.StartsWith("SWARM_", StringComparison.Ordinal);
 
     private static Cell ValueOf(ActivityReport report, string campaign, CommandContext context)
     {

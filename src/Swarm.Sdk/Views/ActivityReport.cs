@@ -31,6 +31,17 @@ public sealed record ActivityReport(
     internal OutputFile? ValueFile =>
         Call is null ? null : Outputs.FirstOrDefault(output => output.File.Path == LoggedValues.File)?.File;
 
+    /// <summary>Whether it is a call, or splits or merges the lists of a map.</summary>
+    internal bool IsOfFunction => Call is not null || Command is [FunctionCalls.Program, ..];
+
     /// <summary>The inputs without those that the SDK makes itself, such as the code of a function.</summary>
-    internal IReadOnlyList<string> AuthorsInputs => [.. Inputs.Where(input => !GeneratedFiles.Is(input))];
+    internal IReadOnlyList<string> AuthorsInputs =>
+        [.. Inputs.Where(input => !GeneratedFiles.Is(input) && !HoldsValue(input))];
+
+    /// <summary>The declared outputs without the files of a call's value.</summary>
+    internal IReadOnlyList<string> AuthorsOutputs => [.. DeclaredOutputs.Where(output => !HoldsValue(output))];
+
+    // The arguments and the value of the call stand for these.
+    private bool HoldsValue(string path) =>
+        Call is not null && RefPath.BaseName(path) is LoggedValues.File or FunctionCalls.Attachments;
 }

@@ -139,7 +139,7 @@ internal sealed class Fingerprint
 
     private string NameChangedCode(Fingerprint earlier) =>
         _call is not null && earlier._call is not null && _call.ChangedSince(earlier._call).ToArray() is [_, ..] names
-            ? Describe([.. names.Select(name => $"'{Printable.Of(name)}'")], "the code of *") : Code;
+            ? Describe([.. names.Select(CallKey.Describe)], CallKey.IsFile(names[0]) ? "*" : "the code of *") : Code;
 
     // A clause with '*' in place of the parts that differ in this way.
     private string HowChanged(string name, Fingerprint earlier)

@@ -39,7 +39,8 @@ internal sealed partial class CallKeys
         _members =
         [
             .. all.SelectMany(one => one.Reached).DistinctBy(one => one.Node)
-                .Select(one => KeyValuePair.Create(one.Label, $"{one.Node.Digest}")).Concat(files)
+                .Select(one => KeyValuePair.Create(one.Label, $"{one.Node.Digest}"))
+                .Concat(files.Select(one => KeyValuePair.Create(CallKey.File + one.Key, one.Value)))
                 .Where(one => one.Key.Length > 0).GroupBy(one => NotInName().Replace(one.Key, "_"), one => one.Value)
                 .Select(parts => $"{parts.Key}={Shorten(new(string.Concat(parts)), MemberDigestLength)}")
                 .Take(ManyMembers),
@@ -61,7 +62,7 @@ internal sealed partial class CallKeys
 
     private static string Shorten(StringBuilder text, int length) => $"{CodeNode.DigestOf(text)}"[^length..];
 
-    [GeneratedRegex(@"[^\w.-]")]
+    [GeneratedRegex(@"[^\w.:/-]")]
     private static partial Regex NotInName();
 
     [GeneratedRegex("""(?<="bundled":")\.swarm-value-[0-9a-f]+""")]

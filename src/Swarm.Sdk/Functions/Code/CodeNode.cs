@@ -58,6 +58,9 @@ internal sealed class CodeNode
     /// <summary>Whether it names a package or a native library.</summary>
     internal bool UsesPackage { get; private set; }
 
+    /// <summary>Whether it asks for the folder of the build, whose data files it may then read.</summary>
+    internal bool ReadsBuild { get; private set; }
+
     /// <summary>A member without the arguments of its type and its own.</summary>
     internal static MemberInfo DefinitionOf(MemberInfo member) => member.Module.ResolveMember(member.MetadataToken)!;
 
@@ -69,6 +72,7 @@ internal sealed class CodeNode
     {
         (_, "get_Name" or "op_Equality" or "op_Inequality") => false,
         ("System.Type", nameof(Type.GetTypeFromHandle) or "get_FullName") => false,
+        ("System.AppContext" or "System.AppDomain", "get_BaseDirectory" or "get_CurrentDomain") => false,
         ("System.Activator", _) => member is not MethodInfo { IsGenericMethod: true },
         ("System.Delegate", var name) => name is nameof(Delegate.CreateDelegate) or "get_Method",
         ("System.Type" or "System.AppDomain" or "System.AppContext" or "System.ModuleHandle", _) => true,
@@ -262,6 +266,7 @@ internal sealed class CodeNode
 
         Add(member.ToString());
         UsesPackage |= !CodeBundle.IsInstalled(member.Module.Assembly);
+        ReadsBuild |= member.Name == "get_BaseDirectory";
         IsOpaque |= member is not Type && FindsCode(member);
     }
 

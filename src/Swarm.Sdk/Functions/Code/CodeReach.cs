@@ -63,8 +63,8 @@ internal sealed class CodeReach
     /// <summary>Whether its code names a package.</summary>
     internal bool UsesPackage => _reached.Exists(one => one.Node.UsesPackage);
 
-    /// <summary>Whether it may run a package's code, also as an override in one of its values.</summary>
-    internal bool DependsOnPackages => UsesPackage || _mayGetAnyType;
+    /// <summary>Whether it may read files of the build, or run a package's code, as an override in a value.</summary>
+    internal bool DependsOnPackages => UsesPackage || _mayGetAnyType || _reached.Exists(one => one.Node.ReadsBuild);
 
     /// <summary>The static fields whose values are sent.</summary>
     internal FieldInfo[] Sent { get; }
@@ -131,9 +131,9 @@ internal sealed class CodeReach
             text.Append(';');
         }
 
-        // A value that is declared as an object names its type.
-        text.AppendJoin(
-            ' ', _graph.Types.Where(type => _values.Contains(typeof(object)) && GeneratedNames.IsAnonymous(type)));
+        // A result that is declared as an object names its anonymous type with the number.
+        text.AppendJoin(' ', _reached.Select(one => one.Node.Member).OfType<Type>()
+            .Where(type => _values.Contains(typeof(object)) && GeneratedNames.IsAnonymous(type)));
     }
 
     private static IEnumerable<Type> ValuesOf(MethodInfo function) =>
@@ -153,8 +153,8 @@ internal sealed class CodeReach
     private static string LabelOf(MemberInfo member, string referrer) => member switch
     {
         Type type => GeneratedNames.IsWritten(type) ? type.Name.Split('`')[0].Split("__")[^1] : referrer,
-        MethodInfo { Name: ['<', ..] } method when referrer is "" || method.Name.Split(">g__") is [_, _] =>
-            Closures.LabelOf(method),
+        MethodInfo { Name: ['<', ..] } method when method.Name.Split(">g__") is [_, _] => Closures.LabelOf(method),
+        MethodInfo { Name: ['<', ..] } when referrer is "" => CallKey.Lambda + member.Name.TrimStart('<').Split('>')[0],
         MethodInfo { Name: not ['<', ..], DeclaringType: { } type } when GeneratedNames.IsWritten(type) =>
             $"{LabelOf(type, "")}.{(member.Name is ['g' or 's', 'e', 't', '_', .. var name] ? name : member.Name)}",
         MethodInfo { Name: ['<', ..] } or { DeclaringType: null } => referrer,
@@ -244,7 +244,8 @@ internal sealed class CodeReach
             && (!GeneratedNames.IsScope(level) || _functions.Any(function => ClosureUse.Of(function).Uses(one)))
         select one;
 
+    // An anonymous type has no code of the author's, and a value says all about it.
     private IEnumerable<Type> DerivedFrom(Type type) => type.IsSealed ? [] : _graph.Types.Where(other =>
-        !other.IsAbstract && (GeneratedNames.IsWritten(other) || GeneratedNames.IsAnonymous(other))
+        !other.IsAbstract && GeneratedNames.IsWritten(other)
         && WithBases(other).Concat(other.GetInterfaces()).Any(one => OpenOf(one) == type));
 }

@@ -26,6 +26,7 @@ internal sealed class FileUse
             || operands.OfType<ConstructorInfo>().Any(one => one.DeclaringType == typeof(FileStream))
             || operands.OfType<MethodInfo>().Any(one => one.ReturnType == typeof(StreamWriter)
                 || (one.ReturnType == typeof(FileStream) && one.Name != nameof(File.OpenRead)));
+        Lists = kinds.Contains(Kind.List);
         ReadsByName = reach.Functions.Any(function => KindOf(function) >= Kind.Read);
         Literals = [.. operands.OfType<string>().Distinct()];
         Patterns = [.. _methods.SelectMany(TextPatterns.In)];
@@ -45,7 +46,7 @@ internal sealed class FileUse
                 if (kind >= Kind.Read && (literals is [_, ..] || !IsSent(node, index, [])))
                 {
                     ReadsByName = true;
-                    string what = $"{NameOf((MethodBase)operand)} in '{label}'";
+                    string what = $"{NameOf((MethodBase)operand)} in {CallKey.Describe(label)}";
                     _blind.AddRange(kind == Kind.Read && !catches && !asks ? []
                         : [(what, kind, literals, IsGiven(reach, node, index))]);
                 }
@@ -78,6 +79,9 @@ internal sealed class FileUse
     /// <summary>Whether it reads, tests, lists or appends to any path.</summary>
     internal bool Opens { get; }
 
+    /// <summary>Whether it lists any folder.</summary>
+    internal bool Lists { get; }
+
     /// <summary>Whether it writes any file.</summary>
     internal bool Writes { get; }
 
@@ -95,13 +99,16 @@ internal sealed class FileUse
     /// <summary>The first use that would go on without a file that it may find here; null for none.</summary>
     /// <param name="staged">The strings of the call whose files are sent.</param>
     internal string? FindBlind(IReadOnlySet<string> staged) => _blind.Find(use =>
-        !(use.Literals is [var path, ..] ? staged.Contains(path) : use.IsGiven && staged.Count > 0)
+        !(use.Literals is [var path, ..] ? staged.Contains(path)
+            : use.IsGiven && staged.Any(text => use.Kind != Kind.List || Directory.Exists(text)))
         && MayFindFile(use.Kind, use.Literals)).What;
 
-    // Nothing is called before it, so its path is an argument or a captured variable of the call.
+    // Nothing is computed before it, so its path is an argument or a captured variable of the call.
     private static bool IsGiven(CodeReach reach, CodeNode node, int index) =>
-        reach.Functions.Any(node.Member!.HasSameMetadataDefinitionAs)
-        && !node.Instructions.Take(index).Any(one => one.Operand is MethodBase)
+        reach.Functions.Any(function => function.HasSameMetadataDefinitionAs(node.Member!)
+            || function.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType == node.Member!.DeclaringType)
+        && node.Instructions.Take(index).Select(one => one.Operand).OfType<MethodBase>()
+            .All(one => one.IsSpecialName && one.IsDefined(typeof(CompilerGeneratedAttribute)))
         && node.Instructions[index].Code != System.Reflection.Emit.OpCodes.Ldftn;
 
     private static string NameOf(MethodBase method) =>

@@ -48,6 +48,9 @@ internal sealed class CallDraft
 
     internal Argument Function { get; }
 
+    /// <summary>The formats of the program's culture; null for the invariant ones.</summary>
+    internal JsonObject? Culture { get; } = CallCulture.Describe();
+
     internal List<Argument> Arguments { get; } = [];
 
     /// <summary>The assemblies that its function, its arguments and its items name.</summary>
@@ -70,6 +73,14 @@ internal sealed class CallDraft
 
     internal bool WritesFiles => Function.Outputs.Count > 0 || Items is CallItems.Given { WritesFiles: true };
 
+    /// <summary>The user's folders whose files its result may name.</summary>
+    internal NamedPath[] Listed
+    {
+        get;
+        private set => field = value is [] || ResultType == typeof(void) || !ValueContracts.MayHaveText(ResultType)
+            ? [] : value;
+    } = [];
+
     /// <summary>What cannot be sent, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
 
@@ -90,7 +101,7 @@ internal sealed class CallDraft
         }
 
         Function.Aliases = null;
-        PathFinder.AddTo(_scope, [Function, .. Arguments], _files);
+        Listed = PathFinder.AddTo(_scope, [Function, .. Arguments], _files);
         return this;
     }
 
@@ -105,7 +116,7 @@ internal sealed class CallDraft
             _ => (new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]), null),
         });
         Function.Aliases = null;
-        PathFinder.AddTo(_scope, [Function, .. (_items as CallItems.Given)?.All ?? []], _files);
+        Listed = PathFinder.AddTo(_scope, [Function, .. (_items as CallItems.Given)?.All ?? []], _files, _list);
         if (_list is not null)
         {
             Function.AddSubtypesOf(_list.Call);

@@ -257,6 +257,11 @@ internal sealed class CallExpander
             ["type"] = function.NameOf(_call.FunctionType),
             ["function"] = function.Source.DeepClone(),
         };
+        if (_call.Culture is { } culture)
+        {
+            call["culture"] = culture.DeepClone();
+        }
+
         if (item is not null)
         {
             call["item"] = function.NameOf(item);

@@ -4,8 +4,8 @@ using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Graph;
 
-/// <summary>Finds the files and variables that a function would find in the program, but not where it runs.</summary>
-/// <param name="warnings">Receives at most one warning about the files of each function.</param>
+/// <summary>Finds the files, variables and rules that a function has in the program, but not where it runs.</summary>
+/// <param name="warnings">Receives at most one warning about the paths of each function.</param>
 internal sealed class CallWarnings(List<string> warnings)
 {
     private const int MaxWarnings = 5;
@@ -36,6 +36,17 @@ internal sealed class CallWarnings(List<string> warnings)
         {
             Warn(call, $"reads the variable {Printable.Of(name)}, but functions do not get the variables of your "
                 + "shell; read it outside the function");
+        }
+
+        if (isFirst && CallCulture.FindDifference(reach) is { } difference)
+        {
+            Warn(call, difference);
+        }
+
+        if (isFirst && AsksForFileTime(reach) && call.Draft.Inputs.Any(one => Campaign.Read(one.Input)
+            is DataRef.Relative bundled && UserFiles.PathOf(bundled.Path) is not null))
+        {
+            Warn(call, "asks for the time of a file, but gets a copy with other times; pass the time as an argument");
         }
 
         if ((use = isFirst ? _uses[reach] = new(reach) : use) is null)
@@ -71,6 +82,10 @@ internal sealed class CallWarnings(List<string> warnings)
         where one.Item.Operand is string
         select ((string)one.Item.Operand,
             reached.Node.Instructions.ElementAtOrDefault(one.Index + 1).Operand as MemberInfo);
+
+    private static bool AsksForFileTime(CodeReach reach) =>
+        reach.Reached.SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<MethodInfo>().Any(
+            one => one.DeclaringType?.Namespace == typeof(File).Namespace && one.ReturnType == typeof(DateTime));
 
     private static bool IsOnlyHere(string variable, Activity call) =>
         Environment.GetEnvironmentVariable(variable) is not null && !call.Draft.Environment.ContainsKey(variable)

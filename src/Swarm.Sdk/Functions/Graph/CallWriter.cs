@@ -56,7 +56,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 
         if (code is not null)
         {
-            activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent)).Reads(code.Inputs)
+            activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent, call["culture"])).Reads(code.Inputs)
                 .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
             _warnings.Check(activity, keys.Reach, [described, given], named.Paths.Select(one => one.Text).ToHashSet());
         }
@@ -77,9 +77,12 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private static string TextOf(JsonNode json) => Argument.TextOf(json)
         .Replace("/", "\\/", StringComparison.Ordinal).Replace("%", "\\u0025", StringComparison.Ordinal);
 
-    // Other values get another warm host, whose caches and compiled code know nothing of these.
-    private static string HostFor(KeyValuePair<FieldInfo, string>[] sent) => sent is [] ? ""
-        : $"-{CodeNode.DigestOf(new(string.Join('\0', sent.Select(one => (one.Key.MetadataToken, one.Value))))).Short}";
+    // Other static values or formats get another warm host, whose caches and compiled code know nothing of these.
+    private static string HostFor(KeyValuePair<FieldInfo, string>[] sent, JsonNode? culture)
+    {
+        string values = $"{string.Concat(sent.Select(one => (one.Key.MetadataToken, one.Value)))}{culture}";
+        return values is "" ? "" : $"-{CodeNode.DigestOf(new(values)).Short}";
+    }
 
     // A folder of an activity's outputs brings the files in it.
     private static IEnumerable<Input> WithoutNested(Input[] inputs)

@@ -32,15 +32,20 @@ internal sealed class PathFinder
     /// <param name="scope">Its campaign.</param>
     /// <param name="values">Its function, and then its arguments or its items.</param>
     /// <param name="versions">Receives the files that are to be sent.</param>
-    internal static void AddTo(Campaign scope, Argument[] values, FileVersions versions)
+    /// <param name="list">The future of its items; null for none.</param>
+    /// <returns>What it or an earlier call has listed, so that its result may name the files there.</returns>
+    internal static NamedPath[] AddTo(Campaign scope, Argument[] values, FileVersions versions, Future? list = null)
     {
         FileUse[] uses =
             [.. values.SelectMany(one => one.Functions).Distinct().Select(one => FunctionCode.Of(one).Files)];
+        NamedPath[] listed = [.. values.SelectMany(one => one.Futures).Append(list).OfType<Future>()
+            .SelectMany(future => future.Call.Listed).Distinct()];
         if (!Array.Exists(uses, use => use.Opens || use.StartsOthers))
         {
-            return;
+            return listed;
         }
 
+        values[0].Paths.UnionWith(Array.Exists(uses, use => use.ReadsByName) ? listed : []);
         PathFinder finder = new(uses, versions, scope.Root.Launch.Results);
         values[0].Paths.UnionWith(uses.SelectMany(use => use.Literals).SelectMany(finder.Find));
         values[0].Paths.UnionWith(uses.Where(use => use.ReadsByName).SelectMany(use => use.Patterns)
@@ -50,6 +55,8 @@ internal sealed class PathFinder
             value.Paths.UnionWith(
                 ValueTexts.In(Argument.TextOf(value.Source), _ => MaxBundledBytes).SelectMany(finder.Find));
         }
+
+        return Array.Exists(uses, use => use.Lists) ? [.. values.SelectMany(one => one.Paths).Union(listed)] : listed;
     }
 
     private static IEnumerable<string> EntriesOf(string folder) => !Directory.Exists(folder) ? []

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -23,6 +24,8 @@ internal sealed partial class CallRun
     private readonly string _outputs;
     private object? _item;
     private CallFolder? _folder;
+    private CultureInfo? _culture;
+    private ArgumentWatch? _arguments;
     private int _calls;
     private int _firstItem = 1;
 
@@ -102,9 +105,12 @@ internal sealed partial class CallRun
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
         Type result = ValueContracts.ResultOf(invoke, mode is CallMode.Call or CallMode.Map);
+        _culture = CallCulture.Read(call);
+        AdoptCulture();
         _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
+        _arguments = result == typeof(void) && _writer.Scratch is not null ? new() : null;
         WatchNamedFiles(call);
         SharedFunction function = new(
             onCapture => ReadFunction(call.GetProperty("function"), type, onCapture),
@@ -127,8 +133,8 @@ internal sealed partial class CallRun
         RequireFilesUnchanged(result);
         ChildProcesses.RequireNone();
         _process.Restore();
-        if (string.Join(" Also, ", new[] { _code.Statics.End(call), FindLostWrite() }.OfType<string>())
-            is [_, ..] warning)
+        string?[] warnings = [_code.Statics.End(call), FindLostWrite(), _arguments?.Warning];
+        if (string.Join(" Also, ", warnings.OfType<string>()) is [_, ..] warning)
         {
             Console.Error.WriteLine($"{FunctionCalls.Warned}{warning}");
         }
@@ -242,8 +248,22 @@ internal sealed partial class CallRun
     private object? Call(MethodInfo invoke, object function, object?[] values)
     {
         _process.Restore();
+        AdoptCulture();
         _calls++;
-        return Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
+        _arguments?.Begin(values, invoke);
+        object? result =
+            Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
+        _arguments?.End();
+        return result;
+    }
+
+    // A call may change its copy.
+    private void AdoptCulture()
+    {
+        if (_culture is not null)
+        {
+            CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = (CultureInfo)_culture.Clone();
+        }
     }
 
     private ValueReader CreateReader() => new(_code.Folder)

@@ -61,6 +61,10 @@ internal static class ValueContracts
     internal static bool MayHaveSubtypes(Type type) => s_mayHaveSubtypes.GetOrAdd(type, static one =>
         Reach(one, _ => []).Keys.Any(part => !part.IsLeaf && !part.Type.IsSealed));
 
+    /// <summary>Whether a value of a type can be or hold a string.</summary>
+    internal static bool MayHaveText(Type type) =>
+        Reach(type, NearSubtypesOf).Keys.Any(part => part.Type == typeof(string) || part.Type == typeof(object));
+
     /// <summary>The name of the property, parameter or variable that the compiler made a field for.</summary>
     internal static string SourceNameOf(FieldInfo field) =>
         field.Name is ['<', not '>', ..] ? field.Name[1..field.Name.IndexOf('>')] : field.Name;

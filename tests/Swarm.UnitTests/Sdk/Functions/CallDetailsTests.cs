@@ -14,11 +14,13 @@ public sealed class CallDetailsTests
     {
         Future<double> root = _campaign.Step("root").Call<double, double>(Math.Sqrt, 4.0);
         _ = _campaign.Step("round").Call<double, int, double>(Math.Round, root, 2);
-        _ = _campaign.Step("each").Map<double, double>([9.0], Math.Sqrt);
+        Future<double[]> each = _campaign.Step("each").Map<double, double>([9.0], Math.Sqrt);
+        _ = _campaign.Step("next").Map<double, double>(each, Math.Sqrt);
 
         Assert.Equal(["Math.Sqrt", "d = 4"], await DescribeAsync("root"));
         Assert.Equal(["Math.Round", "value = the value of 'root'", "digits = 2"], await DescribeAsync("round"));
         Assert.Equal(["Math.Sqrt", "items = [9]"], await DescribeAsync("each-9"));
+        Assert.Equal(["Math.Sqrt", "items = result 1 of 'each-9'"], await DescribeAsync("next-9"));
     }
 
     [Fact]

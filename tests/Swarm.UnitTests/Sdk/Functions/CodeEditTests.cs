@@ -35,6 +35,7 @@ public sealed partial class CodeEditTests : IDisposable
         Add("initializer", n => Seeded.Get(), 0);
         Add("package", n => Package.Tool.Describe(new Plain(), typeof(Named)), 0);
         Add("reflect", n => $"{Type.GetType("Hidden")!.GetMethod("Get")!.Invoke(null, null)}", 0);
+        Add("base", n => AppContext.BaseDirectory == AppDomain.CurrentDomain.BaseDirectory, 0);
         Func<int, int> first = n => n + 1, second = n => n * 5;
         Add("order", all => all.Aggregate(1, (n, next) => next(n)), new[] { first, second, «order¦first¦second» });
         int[] left = new int[700], right = new int[700];
@@ -112,7 +113,7 @@ public sealed partial class CodeEditTests : IDisposable
         {
             public static int Describe(object one, System.Type type) =>
                 (int)type.GetMethod("ByName")!.Invoke(null, null)! +
-                (int)one.GetType().GetMethod("ByName")!.Invoke(one, null)! + «package¦1¦2»;
+                (int)one.GetType().GetMethod("ByName")!.Invoke(one, null)! + «package +base¦1¦2»;
         }
         """;
 
@@ -171,7 +172,7 @@ public sealed partial class CodeEditTests : IDisposable
     [Theory]
     [InlineData("n * 2", "n * 3", "Stats.Scale")]
     [InlineData("x + 1", "x + 2", "Local")]
-    [InlineData("Local(n)", "Local(-n)", "lambda")]
+    [InlineData("Local(n)", "Local(-n)", "lambda:Main")]
     [InlineData("Red", "Blue", "Color")]
     public async Task The_key_names_what_has_changed(string before, string after, string name)
     {
@@ -189,6 +190,30 @@ public sealed partial class CodeEditTests : IDisposable
         async Task<CallKey> KeyOfAsync(string text) => CallKey.Of(
             (await _programs.Run(text.Split('¦')[0], text.Split('¦')[1]).Campaign.FreezeAsync(default))
             .Graph.Activities[0])!;
+    }
+
+    [Theory]
+    [InlineData("lambda:Main", "a lambda in 'Main'")]
+    [InlineData("file:data/w.txt", "the file 'data/w.txt' of the build")]
+    [InlineData("Stats.Mean", "'Stats.Mean'")]
+    public void A_message_says_what_kind_of_member_has_changed(string name, string text) =>
+        Assert.Equal(text, CallKey.Describe(name));
+
+    [Fact]
+    public async Task A_new_anonymous_type_changes_only_the_keys_of_results_that_name_a_renumbered_one()
+    {
+        const string Statements = """
+            _ = c.Step("plain").Call(one => $"{one}", (object)1);
+            _ = c.Step("named").Call(() => (object)new { A = 1 });
+            """;
+
+        CallKey[] before = await KeysOfAsync(Statements);
+        CallKey[] after = await KeysOfAsync($"static object Unused() => new {{ B = 1 }}; {Statements}");
+
+        Assert.Equal([true, false], before.Zip(after, (one, other) => one == other));
+
+        async Task<CallKey[]> KeysOfAsync(string text) =>
+            [.. (await _programs.Run(text).Campaign.FreezeAsync(default)).Graph.Activities.Select(CallKey.Of)!];
     }
 
     [Theory]

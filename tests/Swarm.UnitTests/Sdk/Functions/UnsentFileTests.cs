@@ -50,18 +50,36 @@ public sealed class UnsentFileTests : IDisposable
     [InlineData("""Call(n => File.ReadAllText(Path.Combine("data", n)) + "data/s1.csv", "s1.csv")""", "data")]
     [InlineData("""Call(() => Directory.GetFiles("data/").Length)""", "data")]
     [InlineData("""Call(() => System.Diagnostics.Process.Start("sh", "-c 'wc <config.json'").Id)""", "config.json")]
+    [InlineData("""Call(async p => Directory.GetFiles(p).Length + await Task.FromResult(1), "data")""", "data")]
+    [InlineData("""Call(one => File.Exists(one.Path), new Job(name))""", "config.json")]
     [InlineData("""Call(n => name + n + "data", 1)""", "")]
     [InlineData("""Call(() => File.ReadAllText("report.txt") + report.Path)""", "")]
     [InlineData("""Call(() => { File.WriteAllText("config.json", "x"); return new FileInfo("config.json"); })""", "")]
     public async Task A_file_that_a_string_names_is_staged_at_that_path(string call, string path)
     {
-        FrozenCampaign frozen = await _programs.Run($"{Start} _ = c.Step(\"a\").{call};").Campaign.FreezeAsync(default);
+        FrozenCampaign frozen = await _programs.Run($"{Start} _ = c.Step(\"a\").{call};", "record Job(string Path);")
+            .Campaign.FreezeAsync(default);
 
         Assert.Empty(frozen.Warnings);
         Assert.Equal(
             path is "" ? [] : [(path, UserFiles.ReferenceTo(Path.GetFullPath(path)))],
             frozen.Graph.Activities.SelectMany(one => one.Inputs).Where(one => one.Name[0] != '.')
                 .Select(one => (one.Name, $"{one.Ref}")));
+    }
+
+    [Fact]
+    public async Task A_folder_that_a_call_lists_also_goes_to_the_calls_that_open_its_names()
+    {
+        Campaign campaign = _programs.Run("""
+            var first = c.Step("first").Call(all => all[0], c.Step("list").Call(() => Directory.GetFiles("data")));
+            var size = c.Step("read").Call(path => File.ReadAllText(path).Length, first);
+            _ = c.Step("other").Call(n => File.ReadAllText($"{n}"), size);
+            """).Campaign;
+
+        Assert.Equal(
+            ["list", "read"],
+            (await campaign.FreezeAsync(default)).Graph.Activities
+                .Where(spec => spec.Inputs.Any(input => input.Name == "data")).Select(spec => spec.Name).Order());
     }
 
     [Fact]
@@ -99,7 +117,8 @@ public sealed class UnsentFileTests : IDisposable
     [Theory]
     [InlineData("""Call(() => File.ReadAllText("../work/config.json"))""", "is not sent; to read it, pass a UserFile")]
     [InlineData("""Call(p => File.WriteAllText(p, ""), Path.GetFullPath(name))""", "it; to write it, make a Result(")]
-    [InlineData("""Call(() => file.FullName + Directory.GetFiles(".").Length)""", "Directory.GetFiles in 'lambda'")]
+    [InlineData("""Call(() => file.FullName + Directory.GetFiles(".").Length)""", "GetFiles in a lambda in 'Main'")]
+    [InlineData("""Call(() => file.LastWriteTime)""", "asks for the time of a file")]
     [InlineData("""Call(n => Has($"conf{n}.json"), 1)""", "with File.Exists in 'Has'")]
     [InlineData("""Call(() => File.ReadLines(file.FullName).Count(File.Exists))""", "with File.Exists")]
     [InlineData("""Call(Try, 1)""", "with File.ReadAllText in 'Try'")]
