@@ -81,7 +81,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
     private (string Here, string Fresh)? StateOf(FieldInfo field) =>
         _states.TryGetValue(field, out (string, string)? known) ? known : _states[field] = ReadState(field);
 
-    private (string, string)? ReadState(FieldInfo field)
+    private static (string, string)? ReadState(FieldInfo field)
     {
         try
         {

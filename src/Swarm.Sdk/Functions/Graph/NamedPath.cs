@@ -16,11 +16,22 @@ internal sealed record NamedPath(string Text, string Name, string FullPath)
 
     internal bool IsAbsolute => Name is ['/', ..];
 
-    /// <summary>Some of the files at or below it, with the targets of links.</summary>
-    internal FileInfo[] ListFiles(int count) =>
-    [
-        .. (Directory.Exists(FullPath) ? Directory.EnumerateFiles(FullPath, "*", s_all).Take(count) : [FullPath])
-            .Order(StringComparer.Ordinal).Select(file => new FileInfo(file)).Where(file => file.Exists)
-            .Select(file => file.LinkTarget is null ? file : new FileInfo(RealPaths.Of(file.FullName))),
-    ];
+    /// <summary>The entries at or below it, with the targets of links. A folder among them is a missing file.</summary>
+    /// <returns>Null if there are more than a limit, or if they cannot be listed, as in a cycle of links.</returns>
+    internal FileInfo[]? List(int maxEntries)
+    {
+        try
+        {
+            string[] all = !Directory.Exists(FullPath) ? (File.Exists(FullPath) ? [FullPath] : [])
+                : [.. Directory.EnumerateFileSystemEntries(FullPath, "*", s_all).Take(maxEntries + 1)];
+            return all.Length > maxEntries ? null : [.. all.Order(StringComparer.Ordinal).Select(TargetOf)];
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static FileInfo TargetOf(string path) =>
+        new FileInfo(path) is { LinkTarget: null } file ? file : new(RealPaths.Of(path));
 }

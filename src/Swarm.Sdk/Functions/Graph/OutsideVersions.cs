@@ -16,10 +16,10 @@ internal sealed class OutsideVersions
         string.Concat(paths.Select(Of).Distinct()) is [_, ..] all ? $"{CodeNode.DigestOf(new(all))}" : "";
 
     // A folder that is too large to compare always counts as changed.
-    private static string Read(FileInfo[] files)
+    private static string Read(FileInfo[]? files)
     {
-        bool isSmall = files.Sum(file => file.Exists ? file.Length : 0) <= MaxHashedBytes;
-        return files is [] ? "" : files.Length > MaxFiles ? $"{Guid.NewGuid()}"
+        bool isSmall = files?.Sum(file => file.Exists ? file.Length : 0) <= MaxHashedBytes;
+        return files is [] ? "" : files is null ? $"{Guid.NewGuid()}"
             : $"{CodeNode.DigestOf(new(string.Join('\0', files.Select(file => VersionOf(file, isSmall)))))}";
     }
 
@@ -40,5 +40,5 @@ internal sealed class OutsideVersions
 
     // The program may have changed a file before it added a further step.
     private string Of(NamedPath path) => (_known.GetValueOrDefault(path.Name) is var known && known.At > path.FoundAt
-        ? known : _known[path.Name] = (Stopwatch.GetTimestamp(), Read(path.ListFiles(MaxFiles + 1)))).Version;
+        ? known : _known[path.Name] = (Stopwatch.GetTimestamp(), Read(path.List(MaxFiles)))).Version;
 }

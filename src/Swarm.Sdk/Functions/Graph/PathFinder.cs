@@ -10,6 +10,7 @@ internal sealed class PathFinder
 {
     private const int MaxFolderFiles = 1000;
     private const long MaxFolderBytes = 256L << 20;
+    private const int MaxComparedPaths = 16;
     private const int MaxBundledBytes = 64 << 20;
     private const int MaxPathLength = 4096;
 
@@ -85,11 +86,17 @@ internal sealed class PathFinder
         (string folder, string name) = (pattern[..cut], pattern[cut..].Split('/')[0]);
 
         // Such a literal is the end of a path, as in path + ".idx" or dir + "/x".
-        return pattern.Contains('\0') || folder is "/" || (folder is "" or "./" && name is ['*' or '.', ..])
-            || Array.Exists(_uses, use => use.Written.Contains(start)) ? []
-            : Take(start, [.. EntriesOf(folder is "" ? "." : folder)
-                .Where(entry => entry[0] != '.' && FileSystemName.MatchesSimpleExpression(name, entry, false))
-                .Order(StringComparer.Ordinal).Select(entry => folder + entry)]);
+        if (pattern.Contains('\0') || folder is "/" || (folder is "" or "./" && name is ['*' or '.', ..])
+            || Array.Exists(_uses, use => use.Written.Contains(start)))
+        {
+            return [];
+        }
+
+        // The limits for comparing apply to each path, so many are compared as their folder.
+        string[] paths = [.. EntriesOf(folder is "" ? "." : folder)
+            .Where(entry => entry[0] != '.' && FileSystemName.MatchesSimpleExpression(name, entry, false))
+            .Order(StringComparer.Ordinal).Select(entry => folder + entry)];
+        return Take(start, folder is ['/', ..] && paths.Length > MaxComparedPaths ? [folder] : paths);
     }
 
     // An absolute path counts even if nothing is there yet, because the function opens it in place.
@@ -103,15 +110,23 @@ internal sealed class PathFinder
                    && (_results is null || !RefPath.IsWithin(RealPaths.Of(_results), RealPaths.Of(full))))
                select new NamedPath(text, name, full),
         ];
-        FileInfo[] files = [.. found.Where(one => !one.IsAbsolute)
-            .SelectMany(one => one.ListFiles(MaxFolderFiles + 1)).Take(MaxFolderFiles + 1)];
-        if (files.Length > MaxFolderFiles || !Array.TrueForAll(files, file => file.Exists)
-            || (files.Length > 1 && files.Sum(one => one.Length) > MaxFolderBytes))
+        List<FileInfo> files = [];
+        foreach (NamedPath path in found.Where(one => !one.IsAbsolute))
+        {
+            if (path.List(MaxFolderFiles - files.Count) is not { } entries || files.Count == MaxFolderFiles)
+            {
+                return [];
+            }
+
+            files.AddRange(entries);
+        }
+
+        if (files.Count > 1 && files.Sum(one => one.Exists ? one.Length : 0) > MaxFolderBytes)
         {
             return [];
         }
 
-        Array.ForEach(files, file => _versions.Add(file.FullName));
+        files.ForEach(file => _versions.Add(file.FullName));
         return found;
     }
 

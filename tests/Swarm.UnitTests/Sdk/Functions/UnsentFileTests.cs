@@ -83,6 +83,16 @@ public sealed class UnsentFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_folder_with_a_cycle_of_links_gets_a_warning()
+    {
+        Array.ForEach(["data/a", "data/b"], link => Directory.CreateSymbolicLink(link, "."));
+
+        Campaign campaign = _programs.Run("""_ = c.Step("a").Call(() => Directory.GetFiles("data"));""").Campaign;
+
+        Assert.Contains("'data' as a string", Assert.Single((await campaign.FreezeAsync(default)).Warnings));
+    }
+
+    [Fact]
     public async Task A_named_file_must_not_change_after_its_step_is_added()
     {
         Campaign campaign = _programs.Run("""
