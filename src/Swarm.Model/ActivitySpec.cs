@@ -160,6 +160,25 @@ public sealed record ActivitySpec
     /// <summary>Whether it runs even if an earlier or cached result could be reused.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The number of the append that added it; 0 if it came with the submission.</summary>
+    internal int Append { get; init; }
+
+    /// <summary>A hash by which the program of an open campaign knows it when it runs again; 0 for none.</summary>
+    internal long Declaration { get; init; }
+
+    /// <summary>If it runs its campaign's program, what that may add; else null.</summary>
+    internal ProgramBounds? Steers { get; init; }
+
+    /// <summary>Whether that program has added it, so that its owner has signed only the bounds.</summary>
+    internal bool IsUnsigned { get; init; }
+
+    /// <summary>Whether an agent that refuses generated work refuses it.</summary>
+    internal bool IsGenerated => GeneratedBy is not null || IsUnsigned || Steers is not null;
+
+    /// <summary>Whether it has something that only the growth of a campaign can give it.</summary>
+    internal bool IsGrown => GeneratedBy is not null
+        || Expansion is { IsDone: true } or { Generated: > 0 } or { SizeBytes: > 0 } or { Round: > 1 };
+
     /// <summary>The highest value of <see cref="Lease"/> and of <see cref="WaitLimit"/>.</summary>
     internal static TimeSpan MaxWait => TimeSpan.FromDays(30);
 

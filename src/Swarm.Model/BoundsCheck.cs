@@ -1,10 +1,10 @@
 namespace Swarm.Model;
 
 /// <summary>Checks generated activities against the bounds that a generator above them states.</summary>
-/// <param name="join">The name of that generator's join, for messages.</param>
+/// <param name="join">The name of that generator's join; null for a program, which may bundle any file.</param>
 /// <param name="bounds">The bounds.</param>
 /// <param name="problems">Receives what exceeds them.</param>
-internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemList problems)
+internal sealed class BoundsCheck(string? join, ExpansionBounds bounds, ProblemList problems)
 {
     private readonly HashSet<string> _plugins = [.. bounds.Plugins];
     private readonly HashSet<string> _placements = [.. bounds.Placements];
@@ -42,14 +42,20 @@ internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemLi
 
         IEnumerable<DataRef> read = activity.Inputs.SelectMany(input => input.Mirrors.Prepend(input.Ref))
             .Where(data => data is not (DataRef.Output or DataRef.Folder));
-        foreach (DataRef data in read.Concat(activity.Outputs.Where(data => data is DataRef.At or DataRef.Uri)))
+        CheckData(activity, read.Concat(activity.Outputs.Where(data => data is DataRef.At or DataRef.Uri)));
+    }
+
+    internal void CheckData(ActivitySpec activity, IEnumerable<DataRef> used)
+    {
+        foreach (DataRef data in used.Where(data => (join is not null || data is DataRef.At or DataRef.Uri)
+            && !Allows(data)))
         {
-            if (!Allows(data))
-            {
-                Add(activity.Name, $"it uses '{Printable.Of(data.Redacted, 200)}'", "add it or its folder to Data");
-            }
+            Add(activity.Name, $"it uses '{Printable.Of(data.Redacted, 200)}'", "add it or its folder to Data");
         }
     }
+
+    internal void Add(string? activity, string what, string remedy) => problems.Add(
+        activity, what, $"{remedy} in the bounds of {(join is null ? "the program" : $"'{Printable.Of(join, 60)}'")}");
 
     private static (string Store, string Path) LocationOf(DataRef data) => data switch
     {
@@ -64,7 +70,4 @@ internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemLi
         LocationOf(data) is var (store, path)
         && RefPath.WithFolders(path).Append("").Any(folder => _roots.Contains((store, folder)))
         && (data is not DataRef.Uri || !Uri.UnescapeDataString(path).Split('/', '\\', '?', '#', ';').Contains(".."));
-
-    private void Add(string? activity, string what, string remedy) =>
-        problems.Add(activity, what, $"{remedy} in the bounds of '{Printable.Of(join, 60)}'");
 }

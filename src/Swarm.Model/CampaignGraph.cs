@@ -12,6 +12,7 @@ public sealed class CampaignGraph
     private readonly GraphStructure _structure;
     private readonly ForkingList<int> _kinds;
     private readonly ForkingMap<(string Plugin, string? Step, string Program), int> _kindNumbers;
+    private readonly ForkingMap<string, bool> _readBundled;
 
     // Only the changed activities are examined. What is known of the others comes from the graph before.
     private CampaignGraph(
@@ -33,6 +34,22 @@ public sealed class CampaignGraph
         ILookup<int, int> hooks = added.Where(i => activities[i].Hook is not null)
             .ToLookup(i => activities[i].Hook!.Target is { } target ? structure.Indexes[target] : -1);
         Hooks = known is not null && hooks.Count == 0 ? known.Hooks : new HookIndex(known?.Hooks, hooks);
+        (Latest, LatestFiles) = (activities, Files);
+        _readBundled = known?._readBundled.Fork() ?? new();
+        Program = known?.Program ?? -1;
+        foreach (int i in Settings.IsOpen ? added : [])
+        {
+            Program = activities[i].Steers is null ? Program : i;
+            foreach (DataRef.Relative bundled in activities[i].Inputs.Select(one => one.Ref).OfType<DataRef.Relative>())
+            {
+                _readBundled.TryAdd(bundled.Path, true);
+            }
+        }
+
+        int[] publishers =
+            Array.FindAll(added, i => activities[i].Outputs.Any(output => output is DataRef.At or DataRef.Uri));
+        Publishers = known is not null && publishers.Length == 0 ? known.Publishers
+            : [.. known?.Publishers ?? [], .. publishers];
         GeneratedBytes = known?.GeneratedBytes ?? 0;
         foreach (int i in changed)
         {
@@ -69,11 +86,19 @@ public sealed class CampaignGraph
     internal long GeneratedBytes { get; }
 
     /// <summary>The indexes of the activities with an output at an agent's path or in external storage.</summary>
-    internal IReadOnlyList<int> Publishers => field ??=
-    [
-        .. Enumerable.Range(0, Activities.Count)
-            .Where(i => Activities[i].Outputs.Any(output => output is DataRef.At or DataRef.Uri)),
-    ];
+    internal IReadOnlyList<int> Publishers { get; }
+
+    /// <summary>The index of the activity that runs the campaign's program; -1 for none.</summary>
+    internal int Program { get; }
+
+    /// <summary>What that program may add; nothing if there is none.</summary>
+    internal ProgramBounds Bounds => Program < 0 ? new(new() { MaxActivities = 0 }, []) : Activities[Program].Steers!;
+
+    /// <summary>The activities that an agent has to check: those of an append that made it, or else all.</summary>
+    internal IReadOnlyList<ActivitySpec> Latest { get; private set; }
+
+    /// <summary>The same for its files.</summary>
+    internal IReadOnlyList<CarriedFile> LatestFiles { get; private set; }
 
     /// <summary>The first segments of the output paths that are read, by producer. Hooks do not count.</summary>
     internal ILookup<string, string> ReadOutputs => field ??= Activities.Where(reader => reader.Hook is null)
@@ -131,20 +156,37 @@ public sealed class CampaignGraph
 
     /// <summary>The same for a generator's result, in a time that is proportional to what changes.</summary>
     /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
-    internal CampaignGraph Grow(Dictionary<int, ActivitySpec> replaced, IReadOnlyList<ActivitySpec> added)
+    internal CampaignGraph Grow(Dictionary<int, ActivitySpec> replaced, IReadOnlyList<ActivitySpec> added) =>
+        Grow(replaced, added, (CarriedFile[])Files, mustRebuild: false);
+
+    /// <summary>The same for an append. <see cref="Appender"/> has its other rules.</summary>
+    /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
+    internal CampaignGraph Append(IReadOnlyList<ActivitySpec> added, IReadOnlyList<CarriedFile> files)
     {
-        ForkingList<ActivitySpec> all = _structure.Activities.Fork(added);
-        foreach ((int index, ActivitySpec activity) in replaced)
+        List<CarriedFile> all = new(files.Count == 0 ? 0 : Files.Count + files.Count);
+        (int taken, bool isDoubtful) = (0, false);
+        foreach (CarriedFile file in files.OrderBy(file => file.Path, StringComparer.Ordinal))
         {
-            all[index] = activity;
+            int place = LowerBound(file.Path);
+            all.AddRange(((CarriedFile[])Files).AsSpan(taken..place));
+            isDoubtful |= !RefPath.IsPlain(file.Path) || file.SizeBytes < 0 || all.LastOrDefault()?.Path == file.Path
+                || Files.ElementAtOrDefault(place)?.Path == file.Path;
+            all.Add(file);
+            taken = place;
         }
 
-        // If most of it is new, building it anew is as fast, and the result is more compact.
-        int[] changed = [.. replaced.Keys.Order(), .. Enumerable.Range(Activities.Count, added.Count)];
-        return added.Count <= Activities.Count
-            && new GraphGrowth(_structure, all, (CarriedFile[])Files).Run(changed) is { } grown
-                ? new((Id, Name, Settings, Files), grown.Activities, grown, changed, this) : With(all);
+        CampaignGraph grown = Grow(
+            [],
+            added,
+            files.Count == 0 ? (CarriedFile[])Files : [.. all, .. ((CarriedFile[])Files).AsSpan(taken)],
+            mustRebuild: isDoubtful);
+        grown.Latest = [.. Enumerable.Range(Activities.Count, added.Count).Select(i => grown.Activities[i])];
+        grown.LatestFiles = files;
+        return grown;
     }
+
+    /// <summary>Whether an activity of an open campaign has this bundled file or folder as an input.</summary>
+    internal bool ReadsBundled(string path) => _readBundled[path];
 
     /// <summary>The campaign with another record of how it was started, which needs no validation.</summary>
     internal CampaignGraph WithLaunch(LaunchRecord? launch)
@@ -162,6 +204,26 @@ public sealed class CampaignGraph
         return exact < Files.Count && Files[exact].Path == path
             ? [Files[exact]]
             : Files.Skip(LowerBound(path + "/")).TakeWhile(file => RefPath.IsWithin(file.Path, path));
+    }
+
+    private CampaignGraph Grow(
+        Dictionary<int, ActivitySpec> replaced,
+        IReadOnlyList<ActivitySpec> added,
+        CarriedFile[] files,
+        bool mustRebuild)
+    {
+        ForkingList<ActivitySpec> all = _structure.Activities.Fork(added);
+        foreach ((int index, ActivitySpec activity) in replaced)
+        {
+            all[index] = activity;
+        }
+
+        // If most of it is new, building it anew is as fast, and the result is more compact.
+        int[] changed = [.. replaced.Keys.Order(), .. Enumerable.Range(Activities.Count, added.Count)];
+        return !mustRebuild && added.Count <= Activities.Count
+            && new GraphGrowth(_structure, all, files).Run(changed) is { } grown
+                ? new((Id, Name, Settings, files), grown.Activities, grown, changed, this)
+                : Create(Id, Name, new CampaignValidator(Name, all, files, Settings, known: this));
     }
 
     private int LowerBound(string path)

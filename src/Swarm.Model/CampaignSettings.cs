@@ -31,6 +31,9 @@ public sealed record CampaignSettings
     /// </summary>
     public IReadOnlyList<DataRef> KeptAtSite { get; init; } = [];
 
+    /// <summary>Whether its program adds steps to it while it runs. It then ends only after that program.</summary>
+    internal bool IsOpen { get; init; }
+
     /// <summary>How it was started; null if that was not recorded. It has no effect on how the campaign runs.</summary>
     public LaunchRecord? Launch { get; init; }
 }

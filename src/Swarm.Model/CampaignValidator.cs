@@ -23,7 +23,8 @@ internal sealed class CampaignValidator(
 
     /// <summary>The bundled files, sorted by path.</summary>
     internal CarriedFile[] Files { get; } =
-        known?.Files as CarriedFile[] ?? [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];
+        ReferenceEquals(known?.Files, files) ? (CarriedFile[])files
+        : [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];
 
     /// <summary>Validates the campaign. Returns each activity's parents, or null if there are problems.</summary>
     internal AdjacencyList? Run()
@@ -34,7 +35,7 @@ internal sealed class CampaignValidator(
         }
 
         RunControlValidator.CheckPriority(null, settings.Priority, Problems);
-        if (known is null)
+        if (!ReferenceEquals(known?.Files, files))
         {
             CheckFiles();
         }

@@ -76,19 +76,23 @@ internal static class CriticalPath
         for (int i = order.Count - 1; i >= 0; i--)
         {
             int node = order[i];
-            ranks[node] = RankOf(activities[node], children.Of(node), ranks);
+            ranks[node] = RankOf(activities, node, children.Of(node), ranks);
         }
 
         return ranks;
     }
 
-    /// <summary>The rank of an activity with these children.</summary>
-    internal static long RankOf(ActivitySpec activity, ReadOnlySpan<int> children, IReadOnlyList<long> ranks)
+    /// <summary>
+    /// The rank of an activity with these children. Those of later appends do not count, or each round of a loop would
+    /// raise the ranks of all rounds before it.
+    /// </summary>
+    internal static long RankOf(
+        IReadOnlyList<ActivitySpec> activities, int node, ReadOnlySpan<int> children, IReadOnlyList<long> ranks)
     {
-        long below = 0;
+        (ActivitySpec activity, long below) = (activities[node], 0);
         foreach (int child in children)
         {
-            below = Math.Max(below, ranks[child]);
+            below = activities[child].Append == activity.Append ? Math.Max(below, ranks[child]) : below;
         }
 
         return below + (activity.ExpectedTime is { } time ? (long)time.TotalMicroseconds : UnknownMicros);

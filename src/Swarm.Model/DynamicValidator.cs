@@ -86,7 +86,7 @@ internal sealed class DynamicValidator(ActivitySpec activity, Func<string, Activ
         }
     }
 
-    private void CheckBounds(ExpansionBounds bounds)
+    internal void CheckBounds(ExpansionBounds bounds)
     {
         if (bounds is not { MaxActivities: >= 1 and <= CampaignGraph.MaxActivities, MaxDepth: >= 1 and <= MaxDepth })
         {

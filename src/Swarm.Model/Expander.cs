@@ -68,6 +68,14 @@ internal sealed class Expander
             invalid);
     }
 
+    /// <summary>An activity without a placement gets that of its destination, or the first of some bounds.</summary>
+    internal static ActivitySpec Place(ActivitySpec activity, ExpansionBounds bounds) =>
+        activity.Placement != Placement.Anywhere || bounds.Placements.Count == 0 ? activity : activity with
+        {
+            Placement = activity.Outputs.OfType<DataRef.At>().FirstOrDefault()?.Place
+                ?? Placement.Parse(bounds.Placements[0]),
+        };
+
     private CampaignGraph Run(ExpansionResult result)
     {
         if (!_graph.TryFind(_expansion.Join, out int join) || !_graph.Parents(join).Contains(_index))
@@ -81,6 +89,7 @@ internal sealed class Expander
         _added.ForEach(activity => Charge(SizeOf(_generator.Name) + SizeOf(activity.Name)));
         CheckDependencies();
         ApplyBounds();
+        JoinAppend();
         if (!_problems.IsEmpty)
         {
             throw new CampaignInvalidException(_problems.Kept, _problems.Unlisted);
@@ -224,6 +233,25 @@ internal sealed class Expander
         }
     }
 
+    // The activities of a block belong to the append that brought it.
+    private void JoinAppend()
+    {
+        for (int i = 0; i < _added.Count && _graph.Settings.IsOpen; i++)
+        {
+            _added[i] = Appender.Place(_graph, _added[i], !_generator.IsUnsigned) with
+            {
+                Append = _generator.Append,
+                IsUnsigned = _generator.IsUnsigned,
+                Steers = null,
+            };
+        }
+
+        if (_graph.Settings.IsOpen && _generator.IsUnsigned)
+        {
+            _graph.Bounds.Check(_added, _graph.Activities.Count + _added.Count, _problems);
+        }
+    }
+
     // Every generator above counts, so a sub-campaign gains nothing by stating wider bounds for its own.
     private void ApplyBounds()
     {
@@ -243,13 +271,7 @@ internal sealed class Expander
             check.CheckSize((long)expansion.Generated + _added.Count, depth);
             for (int i = 0; i < _added.Count; i++)
             {
-                if (_added[i].Placement == Placement.Anywhere && bounds.Placements.Count > 0)
-                {
-                    Placement? written = _added[i].Outputs.OfType<DataRef.At>().FirstOrDefault()?.Place;
-                    _added[i] = _added[i] with { Placement = written ?? Placement.Parse(bounds.Placements[0]) };
-                }
-
-                check.Check(_added[i]);
+                check.Check(_added[i] = Place(_added[i], bounds));
             }
 
             _graph.TryFind(above.Name, out int index);

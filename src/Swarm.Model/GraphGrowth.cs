@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Extends a graph by a generator's activities, and visits only what they change.</summary>
+/// <summary>Extends a graph by the activities of a generator or an append, and visits only what they change.</summary>
 /// <remarks>
 /// The result equals that of <see cref="CampaignValidator"/>, because an agent that loads a snapshot builds the whole
 /// graph. Problems and rare cases are left to it. <see cref="Expander"/> ensures that the old activities which gain
@@ -97,7 +97,7 @@ internal sealed class GraphGrowth(GraphStructure known, ForkingList<ActivitySpec
         List<int> order = CriticalPath.Order(among.Reversed(), among);
         foreach (int node in order.Select(one => one + _first))
         {
-            grown.Ranks[node] = CriticalPath.RankOf(_resolved[node], grown.Children.Of(node), grown.Ranks);
+            grown.Ranks[node] = CriticalPath.RankOf(_resolved, node, grown.Children.Of(node), grown.Ranks);
         }
 
         return order.Count == among.Count;
@@ -111,7 +111,7 @@ internal sealed class GraphGrowth(GraphStructure known, ForkingList<ActivitySpec
         bool isInRange = true;
         void Raise(int parent, int child)
         {
-            long rank = CriticalPath.RankOf(_resolved[parent], [child], grown.Ranks);
+            long rank = CriticalPath.RankOf(_resolved, parent, [child], grown.Ranks);
             isInRange &= rank >= 0 && grown.Ranks[parent] >= 0;
             if (rank > grown.Ranks[parent])
             {

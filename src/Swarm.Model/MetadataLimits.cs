@@ -16,7 +16,7 @@ internal static class MetadataLimits
     /// <exception cref="CampaignInvalidException">A limit is exceeded.</exception>
     internal static void Require(CampaignGraph graph)
     {
-        if (Check(graph.Settings, graph.Activities) is { IsEmpty: false } problems)
+        if (Check(graph.Settings, graph.Latest) is { IsEmpty: false } problems)
         {
             throw new CampaignInvalidException(problems.Kept, problems.Unlisted);
         }

@@ -20,8 +20,12 @@ internal static class SiteReferences
     /// <summary>A campaign as a site runs it: what names that site is local.</summary>
     /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
     internal static CampaignGraph SeenFrom(string site, CampaignGraph graph) =>
-        graph.Activities.Any(activity => Mentions(activity, site))
+        graph.Latest.Any(activity => Mentions(activity, site))
             ? graph.With([.. graph.Activities.Select(activity => SeenFrom(site, activity))]) : graph;
+
+    /// <summary>The same for an append.</summary>
+    internal static CampaignAppend SeenFrom(string site, CampaignAppend append) =>
+        append with { Activities = [.. append.Activities.Select(activity => SeenFrom(site, activity))] };
 
     /// <summary>An activity as a site runs it. If it is placed there, it stays there.</summary>
     internal static ActivitySpec SeenFrom(string site, ActivitySpec activity)

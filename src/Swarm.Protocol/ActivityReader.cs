@@ -74,6 +74,10 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
             ? Array.Empty<SavedOutput>()
             : [.. wire.Results.Select(saved => new SavedOutput(_strings.Get(saved.Output), saved.Path))],
         IsForced = wire.Forced,
+        Append = wire.Append,
+        Declaration = wire.Declaration,
+        Steers = ExpansionCodec.Read(wire.Steers),
+        IsUnsigned = wire.Unsigned,
     };
 
     internal FileMetadata Read(V1.FileMetadata wire) => new(_strings.Get(wire.Path), ReadPairs(wire.Metadata));

@@ -52,6 +52,10 @@ internal static class ActivityWriter
             Delegated = DelegatedAttemptCodec.Write(activity.Delegated),
             Step = activity.Step ?? "",
             Forced = activity.IsForced,
+            Append = activity.Append,
+            Declaration = activity.Declaration,
+            Steers = ExpansionCodec.Write(activity.Steers),
+            Unsigned = activity.IsUnsigned,
         };
         WriteWaits(activity, wire);
         wire.Arguments.AddRange(activity.Arguments);

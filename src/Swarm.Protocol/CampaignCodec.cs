@@ -66,6 +66,7 @@ public static class CampaignCodec
         piece.InputMetadata.AddRange(graph.Settings.InputMetadata.Select(ActivityWriter.Write));
         piece.StaysAtSite = graph.Settings.StaysAtSite;
         piece.KeptAtSite.AddRange(graph.Settings.KeptAtSite.Select(ActivityWriter.TextOf));
+        piece.Open = graph.Settings.IsOpen;
         piece.Launch = LaunchCodec.Encode(graph.Settings.Launch);
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);

@@ -22,6 +22,7 @@ internal sealed class CampaignReader
     private static readonly uint s_launch = Tag(V1.Campaign.LaunchFieldNumber);
     private static readonly uint s_stays =
         WireFormat.MakeTag(V1.Campaign.StaysAtSiteFieldNumber, WireFormat.WireType.Varint);
+    private static readonly uint s_open = WireFormat.MakeTag(V1.Campaign.OpenFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_metadata = Tag(V1.Campaign.MetadataFieldNumber);
     private static readonly uint s_inputMetadata = Tag(V1.Campaign.InputMetadataFieldNumber);
     private static readonly MapField<string, string>.Codec s_pairs =
@@ -137,6 +138,10 @@ internal sealed class CampaignReader
         else if (tag == s_stays)
         {
             _settings = _settings with { StaysAtSite = input.ReadBool() || _settings.StaysAtSite };
+        }
+        else if (tag == s_open)
+        {
+            _settings = _settings with { IsOpen = input.ReadBool() };
         }
         else if (tag == s_kept)
         {

@@ -156,6 +156,12 @@ internal static class ExpansionCodec
         }
     }
 
+    internal static V1.ProgramBounds? Write(ProgramBounds? bounds) =>
+        bounds is null ? null : new() { Activities = Write(bounds.Activities), Secrets = { bounds.Secrets } };
+
+    internal static ProgramBounds? Read(V1.ProgramBounds? wire) =>
+        wire is null ? null : new(Read(wire.Activities ?? new()), [.. wire.Secrets]);
+
     private static V1.ExpansionBounds Write(ExpansionBounds bounds) => new()
     {
         Plugins = { bounds.Plugins },

@@ -120,6 +120,13 @@ internal sealed record Feature(string Name, string Description)
     internal static Feature WorkerGroups { get; } =
         OfActivityOrBody("worker-groups", "a step that names a worker group", one => one.Placement.Group is not null);
 
+    /// <summary>It needs protocol 24, because an older agent would end the campaign after its first steps.</summary>
+    internal static Feature OpenCampaigns { get; } = new("open-campaigns", "a campaign that takes steps while it runs")
+    {
+        IsUsedByCampaign = campaign => campaign.Settings.IsOpen,
+        IsUsedByRequest = request => request is V1.AppendRequest or V1.ProgramRequest,
+    };
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -209,6 +216,7 @@ internal sealed record Feature(string Name, string Description)
         .. Waits,
         Functions,
         WorkerGroups,
+        OpenCampaigns,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -18,17 +18,22 @@ internal static class UnknownFields
     /// <param name="campaign">A serialized <see cref="V1.Campaign"/>.</param>
     /// <param name="agent">The agent's name and version, for the error.</param>
     /// <exception cref="SwarmException">There is one; <see cref="ErrorCode.CampaignInvalid"/>.</exception>
-    internal static void RequireNone(ReadOnlyMemory<byte> campaign, string agent)
+    internal static void RequireNone(ReadOnlyMemory<byte> campaign, string agent) =>
+        RequireNone<V1.Campaign>(campaign, V1.Campaign.Descriptor, agent);
+
+    /// <summary>The same for another message with activities.</summary>
+    internal static void RequireNone<T>(ReadOnlyMemory<byte> campaign, MessageDescriptor descriptor, string agent)
+        where T : IMessage<T>, new()
     {
         string? unknown;
         try
         {
-            WireParser.RequireShape<V1.Campaign>(campaign.Span);
+            WireParser.RequireShape<T>(campaign.Span);
             ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(campaign, out ArraySegment<byte> segment)
                 ? segment : campaign.ToArray();
             using MemoryStream stream = new(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false);
             using CodedInputStream input = new(stream);
-            unknown = Find(V1.Campaign.Descriptor, input, bytes.Count);
+            unknown = Find(descriptor, input, bytes.Count);
         }
         catch (Exception malformed) when (malformed is FormatException or InvalidProtocolBufferException)
         {

@@ -117,6 +117,9 @@ public sealed record SimOptions
     /// <summary>Whether a third of the activities offer their result to the log, in any protocol.</summary>
     public bool HasValues { get; init; }
 
+    /// <summary>Whether campaigns stay open for the steps of a program, which is killed and continues.</summary>
+    public bool IsSteered { get; init; }
+
     /// <summary>Whether triggers start further campaigns.</summary>
     public bool IsTriggering { get; init; }
 

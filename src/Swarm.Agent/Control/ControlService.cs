@@ -39,6 +39,7 @@ internal sealed class ControlService(
     OverlayRequestHandler overlay,
     ActivityListing listing,
     ApprovalRequestHandler approvals,
+    ProgramRequestHandler programs,
     HistoryRequestHandler history,
     PoolRequestHandler pool,
     TrustRequestHandler trust,
@@ -72,6 +73,21 @@ internal sealed class ControlService(
 
     public override Task<V1.PlanReply> Plan(V1.SubmitRequest request, ServerCallContext context) =>
         ReplayAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
+
+    public override Task<V1.AppendReply> Append(V1.AppendRequest request, ServerCallContext context) =>
+        ReplayAsync(context, (caller, token) => programs.AppendAsync(request, caller, null, token));
+
+    public override Task ReadProgram(
+        V1.ProgramRequest request, IServerStreamWriter<V1.ProgramPage> responseStream, ServerCallContext context) =>
+        SelectAsync(context, new(request.Campaign, id => request.Campaign = id), async (caller, token) =>
+        {
+            await foreach (V1.ProgramPage page in programs.ReadAsync(request, caller, token))
+            {
+                await responseStream.WriteAsync(page, token);
+            }
+
+            return true;
+        });
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>

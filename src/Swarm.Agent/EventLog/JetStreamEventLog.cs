@@ -173,32 +173,30 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(
         LogEntry entry, string messageId, CancellationToken cancellationToken) =>
-        PublishAsync(_subjects.Of(_location.Self, entry), LogEntryCodec.Encode(entry), messageId, cancellationToken);
+        entry is LogEntry.CampaignAppended { Bytes.Length: > LogEntryCodec.MaxPartBytes } large
+            ? AppendInPartsAsync(
+                large.Bytes,
+                new(large.Body, large.SizeBytes, [], Core.Authorisation.CampaignOwner.Anonymous)
+                {
+                    Append = AppendEntryCodec.Write(large),
+                },
+                messageId,
+                cancellationToken)
+            : PublishAsync(
+                _subjects.Of(_location.Self, entry), LogEntryCodec.Encode(entry), messageId, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
+    public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
     {
         string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}:{campaign.MessageId}";
-        string subject = _subjects.OfSubmission(_location.Self);
-        if (campaign.Bytes.Length <= LogEntryCodec.MaxPartBytes)
-        {
-            byte[] whole = LogEntryCodec.EncodeSubmission(campaign.Bytes, campaign.Owner);
-            return await PublishAsync(subject, whole, id, cancellationToken);
-        }
-
-        // Parts from before a snapshot are of no use, so they must not be recognised as duplicates.
-        ulong snapshot = Reader.LastSnapshotRequest;
-        (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, snapshot, cancellationToken);
-        if (failed is not null)
-        {
-            return failed;
-        }
-
-        byte[] entry = LogEntryCodec.EncodeInParts(
-            new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
-        AppendOutcome outcome = await PublishAsync(subject, entry, $"{id}:{snapshot}", cancellationToken);
-        return outcome is AppendOutcome.Stored stored && await IsSplitAsync(parts.Min(), stored, cancellationToken)
-            ? new AppendOutcome.Unknown("a snapshot was taken between the campaign's parts") : outcome;
+        return campaign.Bytes.Length > LogEntryCodec.MaxPartBytes
+            ? AppendInPartsAsync(
+                campaign.Bytes, new(campaign.Digest, campaign.Bytes.Length, [], campaign.Owner), id, cancellationToken)
+            : PublishAsync(
+                _subjects.OfSubmission(_location.Self),
+                LogEntryCodec.EncodeSubmission(campaign.Bytes, campaign.Owner),
+                id,
+                cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -359,18 +357,36 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         return outcome;
     }
 
+    private async ValueTask<AppendOutcome> AppendInPartsAsync(
+        ReadOnlyMemory<byte> bytes, DecodedEntry.InParts last, string id, CancellationToken cancellationToken)
+    {
+        // Parts from before a snapshot are of no use, so they must not be recognised as duplicates.
+        ulong snapshot = Reader.LastSnapshotRequest;
+        (ulong[] parts, AppendOutcome? failed) =
+            await AppendPartsAsync(bytes, last.Digest, snapshot, cancellationToken);
+        if (failed is not null)
+        {
+            return failed;
+        }
+
+        byte[] entry = LogEntryCodec.EncodeInParts(last with { Sequences = parts });
+        AppendOutcome outcome =
+            await PublishAsync(_subjects.OfSubmission(_location.Self), entry, $"{id}:{snapshot}", cancellationToken);
+        return outcome is AppendOutcome.Stored stored && await IsSplitAsync(parts.Min(), stored, cancellationToken)
+            ? new AppendOutcome.Unknown("a snapshot was taken between the campaign's parts") : outcome;
+    }
+
     // Parts go into the log itself. A campaign stored elsewhere could arrive late or change, and agents that read it
     // differently would diverge permanently.
     private async Task<(ulong[] Parts, AppendOutcome? Failed)> AppendPartsAsync(
-        CampaignDocument campaign, ulong snapshot, CancellationToken cancellationToken)
+        ReadOnlyMemory<byte> rest, Digest digest, ulong snapshot, CancellationToken cancellationToken)
     {
-        ReadOnlyMemory<byte> rest = campaign.Bytes;
         ulong[] sequences = new ulong[(rest.Length + LogEntryCodec.MaxPartBytes - 1) / LogEntryCodec.MaxPartBytes];
         for (int i = 0; i < sequences.Length; i++)
         {
             ReadOnlyMemory<byte> part = rest[..Math.Min(rest.Length, LogEntryCodec.MaxPartBytes)];
             rest = rest[part.Length..];
-            string id = $"{campaign.Digest}:{i}:{_location.Self}:{snapshot}";
+            string id = $"{digest}:{i}:{_location.Self}:{snapshot}";
             AppendOutcome outcome = await PublishAsync(
                 _subjects.OfPart(_location.Self), LogEntryCodec.EncodePart(part), id, cancellationToken);
             if (outcome is not AppendOutcome.Stored stored)

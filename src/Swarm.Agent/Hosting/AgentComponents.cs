@@ -266,6 +266,7 @@ internal static class AgentComponents
         .AddSingleton<LeftoverRequestHandler>()
         .AddSingleton<ActivityListing>()
         .AddSingleton<ApprovalRequestHandler>()
+        .AddSingleton<ProgramRequestHandler>()
         .AddSingleton<DataRequestHandler>()
         .AddSingleton(provider =>
             new HostUsageMeter(provider.Get<AgentFolders>(), ProcFile.Read, provider.Get<TimeProvider>()))

@@ -22,7 +22,11 @@ internal abstract record DecodedEntry
     /// <param name="Sequences">The sequence numbers of the parts, in byte order.</param>
     /// <param name="Owner">The campaign's owner.</param>
     internal sealed record InParts(
-        Digest Digest, long SizeBytes, IReadOnlyList<ulong> Sequences, CampaignOwner Owner) : DecodedEntry;
+        Digest Digest, long SizeBytes, IReadOnlyList<ulong> Sequences, CampaignOwner Owner) : DecodedEntry
+    {
+        /// <summary>The rest of the entry if the bytes are an append; null if they are a campaign.</summary>
+        internal Protocol.V1.PoolEntry.Types.CampaignAppended? Append { get; init; }
+    }
 
     /// <summary>A part of a campaign that a later entry submits.</summary>
     internal sealed record Part(ReadOnlyMemory<byte> Content) : DecodedEntry;

@@ -42,20 +42,19 @@ internal static class LogEntryCodec
         CampaignPart = new Raw.CampaignPart { Content = UnsafeByteOperations.UnsafeWrap(content) },
     }.ToByteArray();
 
-    /// <summary>Encodes a submission whose campaign is stored in earlier entries.</summary>
-    internal static byte[] EncodeInParts(DecodedEntry.InParts campaign) => new PoolEntry
+    /// <summary>Encodes a submission or an append whose bytes are stored in earlier entries.</summary>
+    internal static byte[] EncodeInParts(DecodedEntry.InParts campaign)
     {
-        CampaignSubmitted = new Raw.CampaignSubmitted
+        Raw.CampaignParts parts = new()
         {
-            Parts = new Raw.CampaignParts
-            {
-                Digest = ModelCodec.Encode(campaign.Digest),
-                SizeBytes = campaign.SizeBytes,
-                Sequences = { campaign.Sequences },
-            },
-            Owner = OwnerCodec.Write(campaign.Owner),
-        },
-    }.ToByteArray();
+            Digest = ModelCodec.Encode(campaign.Digest),
+            SizeBytes = campaign.SizeBytes,
+            Sequences = { campaign.Sequences },
+        };
+        PoolEntry entry = campaign.Append is { } append ? new() { CampaignAppended = new(append) { Parts = parts } }
+            : new() { CampaignSubmitted = new() { Parts = parts, Owner = OwnerCodec.Write(campaign.Owner) } };
+        return entry.ToByteArray();
+    }
 
     /// <summary>Decodes an entry.</summary>
     /// <exception cref="FormatException">The bytes are malformed or exceed a limit.</exception>
@@ -66,6 +65,8 @@ internal static class LogEntryCodec
         return entry.KindCase switch
         {
             Kind.CampaignSubmitted => ReadSubmission(entry.CampaignSubmitted),
+            Kind.CampaignAppended when entry.CampaignAppended.Parts is { } parts =>
+                ReadParts(parts, CampaignOwner.Anonymous) with { Append = entry.CampaignAppended },
             Kind.CampaignPart => new DecodedEntry.Part(entry.CampaignPart.Content.Memory),
             Kind.Joining when bytes.Length > MaxJoiningBytes => throw new FormatException(
                 $"an agent joins with {bytes.Length} bytes, more than {MaxJoiningBytes}: shorten its tags or 'allow'"),
@@ -78,7 +79,8 @@ internal static class LogEntryCodec
     /// <exception cref="SwarmException">The campaign is invalid or too large.</exception>
     internal static DecodedEntry.Complete Decode(DecodedEntry.InParts campaign, ReadOnlyMemory<byte> bytes) =>
         Model.Digest.Of(bytes.Span) == campaign.Digest
-            ? new DecodedEntry.Complete(DecodeCampaign(bytes, campaign.Owner))
+            ? new(campaign.Append is { } append
+                ? AppendEntryCodec.Read(append, bytes) : DecodeCampaign(bytes, campaign.Owner))
             : throw new FormatException($"the parts that it names are not campaign {campaign.Digest.Short}");
 
     private static LogEntry.CampaignSubmitted DecodeCampaign(ReadOnlyMemory<byte> bytes, CampaignOwner owner) =>
@@ -162,6 +164,7 @@ internal static class LogEntryCodec
         },
         EntryCase.TrustListUpdated trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
         EntryCase.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntryCodec.Write(canceled) },
+        EntryCase.CampaignAppended appended => new PoolEntry { CampaignAppended = AppendEntryCodec.Write(appended) },
         EntryCase.ApprovalDecided decided => new PoolEntry { ApprovalDecided = RunEntryCodec.Write(decided) },
         EntryCase.PolicyChanged changed => new PoolEntry { PolicyChanged = PolicyCodec.Write(changed) },
         EntryCase.WorkersOffered offered => new PoolEntry { WorkersOffered = WorkerCodec.Write(offered) },
@@ -244,6 +247,7 @@ internal static class LogEntryCodec
             Requester = OwnerCodec.Read(entry.CampaignCanceled.Asker),
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
+        Kind.CampaignAppended => AppendEntryCodec.Read(entry.CampaignAppended, entry.CampaignAppended.Append.Memory),
         Kind.ApprovalDecided => RunEntryCodec.Read(entry.ApprovalDecided),
         Kind.WorkersOffered => WorkerCodec.Read(entry.WorkersOffered),
         Kind.CopiesChanged => PolicyCodec.Read(entry.CopiesChanged),

@@ -75,7 +75,7 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
     public string? GetRefusalReason(ActivitySpec activity) =>
         !IsListed(EffectivePlugins, activity.Plugin)
             ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
-        : activity.GeneratedBy is not null && !IsListed(EffectivePlugins, Expansion.Plugin)
+        : activity.IsGenerated && !IsListed(EffectivePlugins, Expansion.Plugin)
             ? $"no generated work, because its plugins do not include '{Expansion.Plugin}'"
         : EffectivePlugins.Count > 0 && EnvironmentOptions.FindMissingPlugin(activity, EffectivePlugins) is { } provider
             ? $"no such environment, because its plugins do not include '{provider}'"

@@ -37,6 +37,9 @@ public sealed record CampaignHeader(
     /// <summary>The campaign that it asked to resume; default if none.</summary>
     public CampaignId ResumeFrom { get; init; }
 
+    /// <summary>What the log says of its program. The catalog does not keep it.</summary>
+    public ProgramProgress Program { get; init; }
+
     public ArchiveLocation Location { get; init; }
 
     /// <summary>Whether it was deleted. Its id stays taken, so that its signed submission cannot be replayed.</summary>

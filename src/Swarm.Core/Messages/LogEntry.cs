@@ -25,6 +25,7 @@ public abstract partial record LogEntry
         && (this is not CopiesChanged || protocol >= ProtocolVersion.Copies)
         && (this is not (CampaignPinned or RetentionChanged or RetentionDue) || protocol >= ProtocolVersion.Retention)
         && (this is not WorkersOffered || protocol >= ProtocolVersion.Workers)
+        && (this is not CampaignAppended || protocol >= ProtocolVersion.OpenCampaigns)
         && (protocol >= ProtocolVersion.WorkerGroups || !NamesWorkerGroup)
         && (protocol >= ProtocolVersion.SandboxedGuests || !HasSandboxedGuest)
         && (!NeedsDataSetTriggers || protocol >= ProtocolVersion.DataSetTriggers)
@@ -204,6 +205,22 @@ public abstract partial record LogEntry
         /// digest, since that is what the owner signed.
         /// </summary>
         public TriggerFiring? Firing { get; init; }
+    }
+
+    /// <summary>The program of an open campaign adds to it.</summary>
+    /// <param name="Append">What it adds.</param>
+    /// <param name="Body">The digest of its bytes.</param>
+    /// <param name="SizeBytes">Their number.</param>
+    public sealed record CampaignAppended(CampaignAppend Append, Digest Body, int SizeBytes) : UserRequest
+    {
+        /// <summary>The bytes that were signed; empty to encode them anew. The core does not read them.</summary>
+        public ReadOnlyMemory<byte> Bytes { get; init; }
+
+        /// <summary>The attempt of the program at the entry's author; null if the owner has signed instead.</summary>
+        public Attempt? Attempt { get; init; }
+
+        /// <inheritdoc/>
+        public override string SignedText => $"append {Append.Campaign} {Body}";
     }
 
     /// <summary>Cancels all activities of a campaign that are not final.</summary>

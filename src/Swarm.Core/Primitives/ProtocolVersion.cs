@@ -155,6 +155,9 @@ public static class ProtocolVersion
     /// <summary>Reuse compares a function's call by its key, which covers only the code that it can reach.</summary>
     public const int CallKeys = 24;
 
+    /// <summary>A campaign can stay open for the steps that its program appends.</summary>
+    public const int OpenCampaigns = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

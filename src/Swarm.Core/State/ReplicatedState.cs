@@ -402,6 +402,9 @@ internal sealed partial class ReplicatedState
             case LogEntry.TrustListUpdated trusted:
                 applied.IgnoreReason = trusted.Problem;
                 break;
+            case LogEntry.CampaignAppended appended:
+                Ledger.Append(entry.Author, appended, Sites.Name, applied);
+                break;
             case LogEntry.CampaignCanceled canceled:
                 Ledger.Cancel(canceled, applied);
                 break;

@@ -70,7 +70,7 @@ public sealed record Capabilities(
             return $"the activity is placed on '{activity.Placement}'";
         }
 
-        if (activity.GeneratedBy is not null && !Plugins.Contains(Expansion.Plugin, StringComparer.Ordinal))
+        if (activity.IsGenerated && !Plugins.Contains(Expansion.Plugin, StringComparer.Ordinal))
         {
             return "it refuses generated work";
         }

@@ -23,5 +23,6 @@ internal static class CampaignEndChecker
     }
 
     private static bool IsStuck(CampaignHeader? campaign) => campaign is not null && !campaign.State.IsFinal()
+        && !campaign.Program.IsOpen
         && campaign.Completed + campaign.Failed + campaign.Canceled + campaign.Skipped == campaign.Activities;
 }

@@ -68,6 +68,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks the activities that run without some inputs; null if the campaigns have none.</summary>
     internal SurvivorChecker? Survivors { get; private set; }
 
+    /// <summary>Checks the appends of open campaigns; null if there are none.</summary>
+    internal SteeringChecker? Steering { get; private set; }
+
     internal ValueChecker Values { get; } = new();
 
     /// <summary>Checks and counts the firings of triggers.</summary>
@@ -99,6 +102,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
         _world = world;
         Resume = world.Runs.Resume is null ? null : new ResumeChecker(world.Runs.Survivors is not null);
         Dynamic = world.Runs.Dynamic is null ? null : new DynamicChecker();
+        Steering = world.Runs.Steering is null ? null : new SteeringChecker();
         Survivors = world.Runs.Survivors is null ? null : new SurvivorChecker();
         _log = new LogChecker(world.Signer, world.Rules, Limits);
         _votes = new VoteChecker(world.Rules.Mode);
@@ -138,6 +142,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Survivors?.Check(events, process.Core.Queries));
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
+            ThrowIfViolated(Steering?.Check(stored, events, process.Core.Queries));
+            _world.Runs.Steering?.OnEntry(stored, events, process.Core.Queries);
             ThrowIfViolated(
                 Triggers.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));

@@ -198,7 +198,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 one.Campaign == activity.Campaign && AncestorsOf(activity).Contains(one.Index)) => null,
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]
-                    is { GeneratedBy: not null } or { NeedsApproval: true }
+                    is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 }
                 => null,
             ActivityState.Assigned when IsCheck(entry, activity, lifecycle, change) =>
                 OnCheck(entry, activity, lifecycle, change),

@@ -21,6 +21,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Plays generators and approvals; null if the campaigns have none.</summary>
     internal SimDynamic? Dynamic { get; set; }
 
+    /// <summary>Plays the programs of open campaigns; null if there are none.</summary>
+    internal SimSteering? Steering { get; set; }
+
     /// <summary>Makes runs fail for good; null if no activity can run without an input.</summary>
     internal SimSurvivors? Survivors { get; set; }
 
@@ -72,6 +75,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         process.Agent.Runs++;
         process.Runs.Add((order.Activity, order.Attempt));
         Witness?.Invoke(process.Agent, order, null);
+        Steering?.OnStarted(process.Agent, order);
         if (order.Reuse is { } candidate)
         {
             clock.After(1_000 + rng.Below(300_000), () => End(
@@ -113,6 +117,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     internal void Adopt(SimProcess process, RunOrder order)
     {
         process.Runs.Add((order.Activity, order.Attempt));
+        Steering?.OnStarted(process.Agent, order);
         _checkpointing[(order.Activity, order.Attempt)] = order;
         switch (process.Agent.Programs.Adopt(process, order))
         {
@@ -230,6 +235,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         RunResult result = new(order.Activity, order.Attempt, outcome) { Lost = lost };
         result = Survivors?.Complete(order, result) ?? result;
         result = Dynamic?.Complete(order, result) ?? result;
+        result = Steering?.Complete(order, result) ?? result;
         process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
     }
 }

@@ -73,7 +73,9 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
             world.Clock.After(rng.Below(10_000_000), () => SendOnce(new LogEntry.CampaignDeleted(campaign)));
         }
 
-        if (state != ActivityState.Completed && !isSteady && rng.Below(2) == 0 && _retried.Add(campaign))
+        // A campaign whose program has not completed cannot be retried.
+        if (state != ActivityState.Completed && !isSteady && world.Runs.Steering is null
+            && rng.Below(2) == 0 && _retried.Add(campaign))
         {
             Request(
                 rng.Below(3_000_000),

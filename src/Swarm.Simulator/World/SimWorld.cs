@@ -60,7 +60,8 @@ internal sealed class SimWorld
         Agents =
         [
             .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
-                options.IsDynamic || options.Workers > 0 ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
+                options.IsDynamic || options.IsSteered || options.Workers > 0
+                    ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
                 [],
                 [],
                 new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
@@ -120,6 +121,7 @@ internal sealed class SimWorld
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
+        Runs.Steering = options.IsSteered ? new SimSteering(this, Stream(seed, 101)) : null;
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         _remakes = options.IsRemaking ? new SimRemakes(this, Stream(seed, 90)) : null;
         _retention = options.HasRetention ? new SimRetention(this, Stream(seed, 97)) : null;
@@ -322,6 +324,7 @@ internal sealed class SimWorld
 
             campaign = hasControls ? QueueControls.AddTo(campaign, controls) : campaign;
             campaign = Runs.Dynamic?.AddTo(campaign) ?? campaign;
+            campaign = Runs.Steering?.AddTo(campaign) ?? campaign;
             User.Plan(campaign, 100_000 + rng.Below(10_000_000));
         }
 

@@ -9,7 +9,7 @@ internal static class RunCommand
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
         "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers", "--leases",
-        "--links", "--values",
+        "--links", "--values", "--steering",
     ];
 
     private static readonly string[] s_options =
@@ -38,6 +38,7 @@ internal static class RunCommand
             BreaksLinks = arguments.Has("--links"),
             HasValues = arguments.Has("--values"),
             HasSurvivors = arguments.Has("--survivors"),
+            IsSteered = arguments.Has("--steering"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
         };

@@ -16,7 +16,7 @@ internal sealed class CallerShell(AgentOptions options, CampaignPaths paths)
             variables.FirstOrDefault(one => one.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];
 
         paths.Set(graph.Id, ValueOf("PATH"));
-        IEnumerable<ActivitySpec> activities = graph.Activities.SelectMany(activity => activity.WithBodies());
+        IEnumerable<ActivitySpec> activities = graph.Latest.SelectMany(activity => activity.WithBodies());
         string[] dropped =
         [
             .. ThreadVariables.All.Where(name => ValueOf(name) is { Length: > 0 } value

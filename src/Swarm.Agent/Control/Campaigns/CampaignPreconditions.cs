@@ -33,9 +33,14 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
         }
 
-        if (LaterFeatures.Find(graph.Activities, reading.Protocol) is { } later)
+        if (LaterFeatures.Find(graph.Latest, reading.Protocol) is { } later)
         {
             RequireProtocol(reading, later.Description, later.Protocol);
+        }
+
+        if (graph.Settings.IsOpen)
+        {
+            RequireProtocol(reading, Feature.OpenCampaigns.Description, ProtocolVersion.OpenCampaigns);
         }
 
         if (graph.Settings.Launch is not null)
@@ -86,7 +91,7 @@ internal static class CampaignPreconditions
 
     private static void RequireKeepers(CampaignGraph graph, CampaignOwner owner, CoreQueries reading)
     {
-        if (graph.Activities.SelectMany(activity => activity.WithBodies()).MaxBy(one => one.Copies)
+        if (graph.Latest.SelectMany(activity => activity.WithBodies()).MaxBy(one => one.Copies)
             is not { Copies: > 0 and var copies } most)
         {
             return;

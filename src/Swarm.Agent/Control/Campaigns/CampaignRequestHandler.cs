@@ -35,7 +35,7 @@ internal sealed class CampaignRequestHandler(
     internal Task<V1.ListCampaignsReply> ListAsync(
         V1.ListCampaignsRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
         reader.QueryAsync(
-            (core, _) =>
+            (core, now) =>
             {
                 V1.ListCampaignsReply reply = new();
                 HeaderList all = core.Queries.Headers;
@@ -44,7 +44,7 @@ internal sealed class CampaignRequestHandler(
                     : wanted.OwnedBy(request.UnfinishedOf).NewestFirst().Where(campaign => !campaign.State.IsFinal());
                 reply.Campaigns.AddRange(found
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
-                    .Select(campaign => SummaryMapper.Of(campaign, core.Queries)));
+                    .Select(campaign => SummaryMapper.Of(campaign, core.Queries, now)));
                 return reply;
             },
             cancellationToken);
@@ -108,8 +108,7 @@ internal sealed class CampaignRequestHandler(
         foreach (V1.CampaignChange change in changes.Where(one => one.Activity >= 0))
         {
             if (change.State == V1.ActivityState.Completed
-                && campaign?.Activity(change.Activity) is { Outputs.Content: { } value } now
-                && now.Attempt.Number == change.Attempt)
+                && campaign?.ValueOf(change.Activity, new Attempt(change.Attempt)) is { } value)
             {
                 change.Value = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(value);
             }
@@ -186,6 +185,14 @@ internal sealed class CampaignRequestHandler(
                         + $"signature; run it as a new campaign with 'swarm campaign run FILE' ({error})");
                 }
 
+                if (found.Header.Program.State is ProgramState.Failed or ProgramState.Canceled)
+                {
+                    throw new SwarmException(
+                        ErrorCode.CampaignConflict,
+                        $"campaign {found.Graph.Id} cannot be retried, because its program did not complete; run its "
+                        + $"file again with --resume {found.Graph.Id}, which reuses the completed steps");
+                }
+
                 int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
                 return (found.Graph.Id, named);
             },
@@ -216,7 +223,7 @@ internal sealed class CampaignRequestHandler(
         // The summary tells the client if this agent is only behind.
         _ = SeenChangeCheck.IsBehind(request.Seen, queries, watch);
         CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
-        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
+        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.WithRemote(campaign.Header, queries, now) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(

@@ -48,8 +48,8 @@ internal sealed class ContentAccess(
     /// <exception cref="SwarmException">The owner may not.</exception>
     internal async Task RequireAsync(CampaignOwner owner, CampaignGraph graph, CancellationToken cancellationToken)
     {
-        HashSet<Digest> foreign = !owner.IsConfined ? []
-            : await FindForeignAsync(owner, [.. graph.Files.Select(file => file.Digest)], graph.Id, cancellationToken);
+        HashSet<Digest> foreign = !owner.IsConfined || graph.LatestFiles.Count == 0 ? [] : await FindForeignAsync(
+            owner, [.. graph.LatestFiles.Select(file => file.Digest)], graph.Id, cancellationToken);
         if (foreign.Count > 0)
         {
             throw new SwarmException(

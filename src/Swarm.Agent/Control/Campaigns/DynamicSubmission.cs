@@ -11,14 +11,18 @@ internal static class DynamicSubmission
     /// <exception cref="CampaignInvalidException">It has such a thing.</exception>
     internal static void Require(CampaignDocument document)
     {
-        IReadOnlyList<ActivitySpec> activities = document.Graph.Activities;
+        IReadOnlyList<ActivitySpec> activities = document.Graph.Latest;
+        ProblemList programs = new();
+        Appender.CheckPrograms(activities, document.Graph.Settings.IsOpen ? 1 : 0, programs);
         List<CampaignProblem> problems =
         [
+            .. programs.Kept,
             .. WebhookAddress.ProblemsIn(activities.SelectMany(activity => activity.WithBodies())),
             .. activities.Where(IsGrown).Take(1).Select(activity => new CampaignProblem(
                 activity.Name, "it is generated, or has generated others", "submit the campaign as it was written")),
         ];
-        if (document.Bytes.Length > MaxBytes && activities.Any(activity => activity.Expansion is not null))
+        if (document.Bytes.Length > MaxBytes
+            && (document.Graph.Settings.IsOpen || activities.Any(activity => activity.Expansion is not null)))
         {
             problems.Add(new CampaignProblem(
                 null, $"a campaign that grows may have {MaxBytes >> 20} MiB when it is submitted", "split it"));
@@ -31,6 +35,5 @@ internal static class DynamicSubmission
     }
 
     private static bool IsGrown(ActivitySpec activity) =>
-        activity.GeneratedBy is not null
-        || activity.Expansion is { IsDone: true } or { Generated: > 0 } or { SizeBytes: > 0 } or { Round: > 1 };
+        activity.IsGrown || activity is not { Append: 0, IsUnsigned: false };
 }

@@ -21,7 +21,7 @@ internal sealed class SettingCheck(PluginCatalog own)
     internal void Require(CampaignGraph graph)
     {
         ProblemList problems = new();
-        foreach (ActivitySpec spec in graph.Activities.SelectMany(activity => activity.WithBodies()))
+        foreach (ActivitySpec spec in graph.Latest.SelectMany(activity => activity.WithBodies()))
         {
             foreach (string objection in ObjectionsTo(spec))
             {
@@ -37,7 +37,7 @@ internal sealed class SettingCheck(PluginCatalog own)
 
     /// <summary>One warning for each kind of setting that has no effect.</summary>
     internal IEnumerable<string> WarningsFor(CampaignGraph graph) =>
-        from spec in graph.Activities.SelectMany(activity => activity.WithBodies())
+        from spec in graph.Latest.SelectMany(activity => activity.WithBodies())
         from ignored in IgnoredIn(spec, PegasusTerms.ApplyTo(graph))
         group (spec.Name, ignored.Call) by ignored.Why into same
         let first = same.First()

@@ -21,7 +21,7 @@ internal static class SiteSettingCheck
         graph = SiteReferences.SeenFrom(queries.Sites.Name, graph);
         ActivitySpec[] leaving =
         [
-            .. graph.Activities.SelectMany(activity => activity.WithBodies())
+            .. graph.Latest.SelectMany(activity => activity.WithBodies())
                 .Where(spec => SiteSupport.GetLoss(spec) is not null)
                 .DistinctBy(spec => (
                     spec.Plugin, spec.Placement, spec.Resources, SiteSupport.GetLoss(spec),

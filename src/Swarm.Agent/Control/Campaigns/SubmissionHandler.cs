@@ -42,24 +42,8 @@ internal sealed class SubmissionHandler(
     internal async Task<CampaignDocument> ReadAsync(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        ReadOnlyMemory<byte> bytes = request.Campaign.Memory;
-        if (request.CampaignDigest is { } wire)
-        {
-            Digest digest = ModelCodec.Decode(wire);
-            await access.RequireAsync(caller, digest, cancellationToken);
-
-            // The agent that received the upload may have failed since; fetch it from a peer or the broker.
-            FetchOutcome? fetched = store.SizeOf(digest) is null
-                ? await fabric.FetchAsync(digest, 0, cancellationToken) : null;
-            CampaignLimits.RequireEncodedSize(store.SizeOf(digest) ?? 0);
-            await using Stream content = store.TryOpen(digest)
-                ?? throw new SwarmException(
-                    ErrorCode.InputMissing, $"campaign {digest.Short} was not uploaded: {fetched?.Reason}");
-            byte[] whole = new byte[content.Length];
-            await content.ReadExactlyAsync(whole, cancellationToken);
-            bytes = whole;
-        }
-
+        ReadOnlyMemory<byte> bytes = request.CampaignDigest is { } digest
+            ? await ReadUploadAsync(ModelCodec.Decode(digest), caller, cancellationToken) : request.Campaign.Memory;
         UnknownFields.RequireNone(bytes, $"agent {facts.Agent} (version {LocalAgentInfo.Version})");
         CampaignGraph graph = CampaignCodec.Decode(bytes);
         MetadataLimits.Require(graph);
@@ -68,6 +52,37 @@ internal sealed class SubmissionHandler(
         settings.Require(graph);
         return document;
     }
+
+    /// <summary>Reads a campaign or an append that was too large for its request.</summary>
+    /// <exception cref="SwarmException">It is too large, or was not uploaded.</exception>
+    internal async Task<byte[]> ReadUploadAsync(
+        Digest digest, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        await access.RequireAsync(caller, digest, cancellationToken);
+
+        // The agent that received the upload may have failed since; fetch it from a peer or the broker.
+        FetchOutcome? fetched = store.SizeOf(digest) is null
+            ? await fabric.FetchAsync(digest, 0, cancellationToken) : null;
+        CampaignLimits.RequireEncodedSize(store.SizeOf(digest) ?? 0);
+        await using Stream content = store.TryOpen(digest)
+            ?? throw new SwarmException(
+                ErrorCode.InputMissing, $"campaign {digest.Short} was not uploaded: {fetched?.Reason}");
+        byte[] whole = new byte[content.Length];
+        await content.ReadExactlyAsync(whole, cancellationToken);
+        return whole;
+    }
+
+    /// <summary>Checks the latest activities and files of a campaign before they enter the log.</summary>
+    /// <returns>The warnings for its owner.</returns>
+    /// <exception cref="SwarmException">The swarm cannot run them; the message names the remedy.</exception>
+    internal async Task<IReadOnlyList<string>> PrepareAsync(
+        CampaignDocument document, V1.SubmitRequest request, CancellationToken cancellationToken) =>
+    [
+        .. settings.WarningsFor(document.Graph),
+        .. await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken),
+        .. await replicator.EnsureAsync(document.Graph, cancellationToken),
+        .. shell.Accept(document.Graph, request.ShellVariables),
+    ];
 
     /// <summary>Accepts a campaign.</summary>
     internal async Task<V1.SubmitReply> SubmitAsync(
@@ -83,13 +98,7 @@ internal sealed class SubmissionHandler(
         bool isKnown = accepted is not null;
         if (!isKnown)
         {
-            warnings =
-            [
-                .. settings.WarningsFor(document.Graph),
-                .. await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken),
-                .. await replicator.EnsureAsync(document.Graph, cancellationToken),
-                .. shell.Accept(document.Graph, request.ShellVariables),
-            ];
+            warnings = await PrepareAsync(document, request, cancellationToken);
             string? reason = IgnoreReasonOf(
                 await log.WriteAsync(document, s_timeout - time.GetElapsedTime(began), cancellationToken),
                 $"campaign {id}",
@@ -210,7 +219,11 @@ internal sealed class SubmissionHandler(
                         ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
                 }
 
-                CampaignSelector.RequireNewId(core.Queries, document.Graph.Id, document.Owner);
+                if (core.Queries.HeaderOf(document.Graph.Id) is null)
+                {
+                    CampaignSelector.RequireNewId(core.Queries, document.Graph.Id, document.Owner);
+                }
+
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries);

@@ -12,7 +12,7 @@ internal static class SummaryMapper
     private const int MaxWarnings = 10;
     private const int MaxWarningLength = 1000;
 
-    internal static V1.CampaignSummary Of(CampaignHeader campaign, CoreQueries queries) => new()
+    internal static V1.CampaignSummary Of(CampaignHeader campaign, CoreQueries queries, Instant? now = null) => new()
     {
         Id = campaign.Id.Text,
         Name = campaign.Name,
@@ -30,12 +30,15 @@ internal static class SummaryMapper
         Reused = campaign.Reused,
         ResumedFrom = campaign.ResumeFrom.Text,
         Pinned = queries.Retention.IsPinned(campaign.Id),
+        Program = (V1.ProgramState)campaign.Program.StateAt(
+            now is { } at ? queries.EstimateBrokerMicros(at) : queries.BrokerMicros),
+        ProgramInSwarm = campaign.Program.IsInSwarm,
     };
 
     /// <summary>The same with what other sites hold of it.</summary>
-    internal static V1.CampaignSummary Of(CampaignHeader campaign, CoreQueries queries, Instant now)
+    internal static V1.CampaignSummary WithRemote(CampaignHeader campaign, CoreQueries queries, Instant now)
     {
-        V1.CampaignSummary summary = Of(campaign, queries);
+        V1.CampaignSummary summary = Of(campaign, queries, now);
         summary.Remote = queries.Sites.DescribeHolders(campaign.Id, queries.EstimateBrokerMicros(now));
         return summary;
     }

@@ -19,10 +19,10 @@ internal static class Unplaceable
         List<string> problems = [];
         bool hasWorkers = queries.View.Members.Any(member => member.Capabilities.Workers is not null);
         graph = SiteReferences.SeenFrom(queries.Sites.Name, graph);
-        foreach (ActivitySpec spec in graph.Activities.Concat(graph.Activities.SelectMany(BodyOf)))
+        foreach (ActivitySpec spec in graph.Latest.Concat(graph.Latest.SelectMany(BodyOf)))
         {
             var kind = (
-                (spec.Plugin, spec.GeneratedBy is null, spec.StaysAtSite), spec.Placement, spec.Resources,
+                (spec.Plugin, spec.IsGenerated, spec.StaysAtSite), spec.Placement, spec.Resources,
                 spec.TimeLimit, spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
                 string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
 

@@ -52,7 +52,7 @@ internal sealed class UploadReplicator(
         using ITimer timer =
             time.CreateTimer(_ => limit.Cancel(), null, s_submitLimit, Timeout.InfiniteTimeSpan);
         List<string> warnings = [];
-        foreach (CarriedFile file in graph.Files.Where(IsLarge).DistinctBy(file => file.Digest))
+        foreach (CarriedFile file in graph.LatestFiles.Where(IsLarge).DistinctBy(file => file.Digest))
         {
             string warning;
             try

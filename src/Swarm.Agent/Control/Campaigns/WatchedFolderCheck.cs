@@ -25,7 +25,7 @@ internal static class WatchedFolderCheck
 
             IEnumerable<AllowRule> rules =
                 holder.Capabilities.Allow.Rules.Where(rule => rule.Data.Count > 0 && rule.AppliesTo(owner));
-            if (graph.Activities.SelectMany(one => one.WithBodies()).SelectMany(one => one.Outputs).OfType<DataRef.At>()
+            if (graph.Latest.SelectMany(one => one.WithBodies()).SelectMany(one => one.Outputs).OfType<DataRef.At>()
                 .FirstOrDefault(at => at.Place == folder.Place && !folder.IsAbsolute
                     && RefPath.IsWithin(at.Path, folder.Path)
                     && (trigger.Terms.WatchesSubfolders || at.Path == folder.Path)

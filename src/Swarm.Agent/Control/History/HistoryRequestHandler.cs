@@ -25,7 +25,7 @@ internal sealed class HistoryRequestHandler(
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 return (campaign.Graph, new V1.TraceReply
                 {
-                    Summary = SummaryMapper.Of(campaign.Header, core.Queries, now),
+                    Summary = SummaryMapper.WithRemote(campaign.Header, core.Queries, now),
                     NowMicros = core.Queries.EstimateBrokerMicros(now),
                     HasMessages = CampaignAccess.Has(caller, campaign),
                     IsFromPegasus = PegasusTerms.ApplyTo(campaign.Graph),

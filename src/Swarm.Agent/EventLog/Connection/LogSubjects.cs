@@ -90,7 +90,7 @@ internal sealed class LogSubjects
         LogEntry.RingsInstalled => "rings",
         LogEntry.LossClaimed => "loss",
         LogEntry.LossRefuted => "present",
-        LogEntry.CampaignSubmitted => "campaign",
+        LogEntry.CampaignSubmitted or LogEntry.CampaignAppended => "campaign",
         LogEntry.MemberBanned => "barred",
         LogEntry.MemberEvicted => "evicted",
         LogEntry.MemberCleared => "cleared",

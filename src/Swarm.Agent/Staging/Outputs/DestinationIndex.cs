@@ -18,10 +18,10 @@ internal sealed class DestinationIndex
         _at = all.ToLookup(one => KeyOf(one.Output), StringComparer.Ordinal);
         _below = all.SelectMany(one => FoldersOf(KeyOf(one.Output)).Select(folder => (Folder: folder, Entry: one)))
             .ToLookup(one => one.Folder, one => one.Entry, StringComparer.Ordinal);
-        _mayGrow = graph.Activities.Any(activity => activity.Expansion is { IsDone: false });
+        _mayGrow = graph.Settings.IsOpen || graph.Activities.Any(activity => activity.Expansion is { IsDone: false });
     }
 
-    /// <summary>Whether a generator may still add destinations.</summary>
+    /// <summary>Whether a generator or a program may still add destinations.</summary>
     internal static bool MayGrow(CampaignGraph graph) => Of(graph)._mayGrow;
 
     /// <summary>The outputs that an activity publishes outside its campaign's folder.</summary>

@@ -163,9 +163,11 @@ internal sealed partial class CampaignLedger
             return;
         }
 
-        CampaignRecord campaign = new(ExpansionTransitions.AsKnownIn(_protocol, submitted), _sequence, _micros)
+        submitted = ClosedUnlessKnown(ExpansionTransitions.AsKnownIn(_protocol, submitted));
+        CampaignRecord campaign = new(submitted, _sequence, _micros)
         {
             HasControls = _protocol >= ProtocolVersion.CampaignControls,
+            Program = submitted.Graph.Settings.IsOpen ? new() { HeardMicros = _micros } : null,
         };
         if (campaign.HasControls && graph.Settings.ResumeFrom is { } from
             && Find(from) is { } earlier && earlier.Owner.Name == campaign.Owner.Name)
@@ -227,6 +229,12 @@ internal sealed partial class CampaignLedger
             return;
         }
 
+        if (campaign.Program is { IsOpen: true } program)
+        {
+            program.State = ProgramState.Canceled;
+            program.Failures.Clear();
+        }
+
         ChangeReason reason = new(ErrorCode.Canceled, canceled.Reason);
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
@@ -255,21 +263,23 @@ internal sealed partial class CampaignLedger
             return;
         }
 
-        // All named activities first, so that one that depends on another is canceled and not skipped.
-        foreach (int index in chosen)
-        {
-            Close(campaign!, index, false, applied);
-            Finish(
-                campaign!, index, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
-                applied);
-        }
-
-        foreach (int index in chosen)
-        {
-            SkipDependents(campaign!, index, index, applied);
-        }
-
+        CancelEach(campaign!, chosen, canceled.Reason, applied);
         EndIfFinal(campaign!, applied);
+    }
+
+    // All named activities first, so that one that depends on another is canceled and not skipped.
+    private void CancelEach(CampaignRecord campaign, SortedSet<int> chosen, string why, ApplyResult applied)
+    {
+        foreach (int index in chosen)
+        {
+            Close(campaign, index, false, applied);
+            Finish(campaign, index, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, why), applied);
+        }
+
+        foreach (int index in chosen)
+        {
+            SkipDependents(campaign, index, index, applied);
+        }
     }
 
     /// <summary>Applies a retry request.</summary>
@@ -328,6 +338,8 @@ internal sealed partial class CampaignLedger
         record.Releases = 0;
         record.DelayMillis = 0;
         campaign.ClearFailedAt(index);
+        campaign.Program?.Excused.Remove(index);
+        campaign.Program?.Failures.Remove(index);
         _losses.Forget(campaign, index);
         campaign.Set(index, ActivityState.Created);
     }
@@ -806,6 +818,11 @@ internal sealed partial class CampaignLedger
             AwaitAgain(campaign, child, producer, campaign.Activities[producer].Outputs!, applied);
         }
 
+        if (campaign.Activities[producer] is { Outputs.Content: { } value, Attempt: var attempt })
+        {
+            campaign.Program?.FirstValues.TryAdd(producer, (attempt, value));
+        }
+
         campaign.SetOutputs(producer, null);
         campaign.Reuse.Forget(producer);
     }
@@ -901,7 +918,12 @@ internal sealed partial class CampaignLedger
     /// <summary>Fails an activity permanently and skips its dependents.</summary>
     private void FailPermanently(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
     {
-        if (campaign.RootCause < 0 && campaign.Graph.Activities[index].Hook is null)
+        if (campaign.Program is { IsOpen: true } program && campaign.Graph.Activities[index].Hook is null)
+        {
+            program.Failures[index] = reason.Message;
+        }
+        else if (campaign.RootCause < 0 && campaign.RootCauseMessage.Length == 0
+            && campaign.Graph.Activities[index].Hook is null)
         {
             campaign.RootCause = index;
             campaign.RootCauseMessage = reason.Message;
@@ -1067,7 +1089,8 @@ internal sealed partial class CampaignLedger
     {
         for (int i = 0; i < applied.Changes.Count; i++)
         {
-            if (applied.Changes[i].State.IsFinal())
+            if (applied.Changes[i].State.IsFinal()
+                || (applied.Changes[i].Activity < 0 && Find(applied.Changes[i].Campaign)?.Program is not null))
             {
                 EndIfFinal(Find(applied.Changes[i].Campaign)!, applied);
             }
@@ -1080,8 +1103,8 @@ internal sealed partial class CampaignLedger
     /// </summary>
     internal void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
     {
-        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length || applied.Unreplaced.Count > 0
-            || HookTransitions.OwedSuccess(this, campaign).Length > 0)
+        if (campaign.IsFinal || campaign.IsOpen || campaign.FinalCount < campaign.Activities.Length
+            || applied.Unreplaced.Count > 0 || HookTransitions.OwedSuccess(this, campaign).Length > 0)
         {
             return;
         }

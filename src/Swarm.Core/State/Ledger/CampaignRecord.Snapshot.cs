@@ -43,21 +43,23 @@ internal sealed partial class CampaignRecord
 
         // Each of these parts came with a later protocol, so the image ends after the last that is not empty.
         KeyValuePair<int, StatusNote>[] typed = [.. _notes.Where(one => !one.Value.Facts.IsRead)];
-        if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty || typed.Length > 0)
+        bool hasNotes = typed.Length > 0 || Program is not null;
+        if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty || hasNotes)
         {
             to.AddEach(Reuse.Outdated, index => to.Add(index));
         }
 
-        if (!Failures.IsEmpty || typed.Length > 0)
+        if (!Failures.IsEmpty || hasNotes)
         {
             Failures.Save(to);
         }
 
-        if (typed.Length > 0)
+        if (hasNotes)
         {
             to.AddSorted(typed, (index, note) => to.Add(index).AddFacts(note.Facts));
         }
 
+        Program?.Save(to);
         return new CampaignImage(Submission, AcceptedMicros, to.Written);
     }
 
@@ -96,5 +98,7 @@ internal sealed partial class CampaignRecord
         {
             _notes[index] = _notes[index] with { Facts = facts };
         }
+
+        Program = from.IsAtEnd ? null : ProgramRecord.Load(from, Activities.Length);
     }
 }

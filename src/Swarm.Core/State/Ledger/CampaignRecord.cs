@@ -57,6 +57,12 @@ internal sealed partial class CampaignRecord
     /// <summary>Whether it was submitted under a protocol that has resume, checkpoints and retry policies.</summary>
     internal bool HasControls { get; init; }
 
+    /// <summary>The state of its program; null if it was submitted whole.</summary>
+    internal ProgramRecord? Program { get; set; }
+
+    /// <summary>Whether its program may still add activities.</summary>
+    internal bool IsOpen => Program is { IsOpen: true };
+
     /// <summary>The checkpoints of its activities.</summary>
     internal CheckpointTable Checkpoints { get; } = new();
 
@@ -140,6 +146,8 @@ internal sealed partial class CampaignRecord
         Reused = Reuse.ReusedCount,
         ResumeFrom = Graph.Settings.ResumeFrom ?? default,
         LastRequestMicros = LastRequestMicros,
+        Program = Program is not { } one ? default
+            : new(one.State, one.Appends, one.Writer, one.HeardMicros, Graph.Program >= 0),
     };
 
     /// <summary>

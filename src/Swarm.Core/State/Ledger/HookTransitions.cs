@@ -13,13 +13,16 @@ internal static class HookTransitions
 
     /// <summary>The final state of a campaign, which its hooks do not affect.</summary>
     internal static ActivityState OutcomeOf(CampaignRecord campaign) =>
-        HasWork(campaign, ActivityState.Failed) ? ActivityState.Failed
+        campaign.Program?.State == ProgramState.Canceled ? ActivityState.Canceled
+        : campaign.Program?.State == ProgramState.Failed || HasWork(campaign, ActivityState.Failed)
+            ? ActivityState.Failed
         : HasWork(campaign, ActivityState.Canceled) ? ActivityState.Canceled
         : ActivityState.Completed;
 
     /// <summary>Decides the hooks that the changes of an entry concern.</summary>
     internal static void Settle(CampaignLedger ledger, ApplyResult applied)
     {
+        ledger.SettlePrograms(applied);
         List<CampaignRecord>? changed = null;
         CampaignRecord? campaign = null;
         for (int i = 0; i < applied.Changes.Count; i++)
@@ -137,13 +140,14 @@ internal static class HookTransitions
 
         ActivityState outcome = OutcomeOf(campaign);
         return outcome == ActivityState.Completed ? "" : campaign.Graph.Activities
-            .Where((activity, index) => activity.Hook is null && campaign.Activities[index].State == outcome)
-            .First().Name;
+            .Where((activity, index) => activity.Hook is null && campaign.Activities[index].State == outcome
+                && campaign.Program?.Excused.Contains(index) != true)
+            .FirstOrDefault()?.Name ?? "";
     }
 
     private static bool HasWork(CampaignRecord campaign, ActivityState state) =>
-        campaign.Count(state)
-        > campaign.Graph.Hooks.Sum(one => one.Hooks.Count(hook => campaign.Activities[hook].State == state));
+        campaign.Count(state) > campaign.Graph.Hooks.SelectMany(one => one.Hooks)
+            .Union(campaign.Program?.Excused ?? []).Count(index => campaign.Activities[index].State == state);
 
     private static IEnumerable<int> ClosingHooks(CampaignRecord campaign) =>
         campaign.Graph.Hooks[-1].Where(hook => campaign.Graph.Activities[hook].Hook!.IsClosing);
@@ -213,7 +217,7 @@ internal static class HookTransitions
         }
 
         int[] closing = UnfinishedClosingHooks(campaign);
-        if (campaign.FinalCount + closing.Length == campaign.Activities.Length)
+        if (!campaign.IsOpen && campaign.FinalCount + closing.Length == campaign.Activities.Length)
         {
             Array.ForEach(OwedSuccess(ledger, campaign), hook => ReportSuccess(ledger, campaign, hook, applied));
             closing = UnfinishedClosingHooks(campaign);
@@ -224,7 +228,7 @@ internal static class HookTransitions
             Decide(ledger, campaign, hook, HookEvent.Start, applied);
         }
 
-        if (campaign.FinalCount + closing.Length == campaign.Activities.Length)
+        if (!campaign.IsOpen && campaign.FinalCount + closing.Length == campaign.Activities.Length)
         {
             HookEvent happened = OutcomeOf(campaign) == ActivityState.Completed ? HookEvent.Success : HookEvent.Failure;
             Array.ForEach(closing, hook => Decide(ledger, campaign, hook, happened, applied));

@@ -16,7 +16,13 @@ internal static class RetrySelector
     {
         IEnumerable<int> wanted = named.Count > 0
             ? named.Where(index => (uint)index < (uint)campaign.Activities.Length)
-            : Enumerable.Range(0, campaign.Activities.Length);
+            : Enumerable.Range(0, campaign.Activities.Length).Where(index => CountsAgainst(campaign, index));
+        if (campaign.Program?.State is ProgramState.Failed or ProgramState.Canceled)
+        {
+            // The steps that the program would still have added are unknown.
+            return [];
+        }
+
         Stack<int> open = new(wanted.Where(index => IsUnsuccessful(campaign, index) && !IsUnusedHook(campaign, index)));
         SortedSet<int> chosen = [];
         while (open.TryPop(out int index))
@@ -48,6 +54,11 @@ internal static class RetrySelector
             && CanRemake(campaign, one.Producer, protocol) && campaign.Activities[one.Producer].Attempt == one.Attempt)
             .Select(one => one.Producer),
     ];
+
+    // A program may still handle a failure, and what was skipped is reached from its cause.
+    private static bool CountsAgainst(CampaignRecord campaign, int index) => campaign.Program is not { } program
+        || (!program.IsOpen && !program.Excused.Contains(index)
+            && campaign.Activities[index].State != ActivityState.Skipped);
 
     private static bool IsUnusedHook(CampaignRecord campaign, int index) =>
         campaign.Activities[index].State == ActivityState.Skipped && campaign.Graph.Activities[index].Hook is not null;

@@ -50,8 +50,8 @@ internal sealed class ReuseFinder(
     /// </summary>
     internal ReuseCheck? Find(CampaignRecord campaign, int index, MemberView view)
     {
-        // A generator has to report what it adds, and a hook belongs to an event of this campaign.
-        if (campaign.Graph.Activities[index] is not { Expansion: null, Hook: null })
+        // A generator or a program has to report what it adds, and a hook belongs to an event of this campaign.
+        if (campaign.Graph.Activities[index] is not { Expansion: null, Hook: null } || index == campaign.Graph.Program)
         {
             return null;
         }

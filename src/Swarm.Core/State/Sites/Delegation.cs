@@ -95,6 +95,9 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             Priority = 0,
             Limits = [],
             GeneratedBy = null,
+            Append = 0,
+            Declaration = 0,
+            IsUnsigned = false,
             Provided = null,
             Delegated = !IsContinued ? null : new DelegatedAttempt(Order.Activity, Order.Attempt)
             {

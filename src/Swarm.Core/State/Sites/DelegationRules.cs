@@ -35,8 +35,8 @@ internal static class DelegationRules
 
     /// <summary>An activity as the agents of another site match it.</summary>
     internal static ActivitySpec AsSeenThere(ActivitySpec activity) =>
-        activity is { Placement.Site: null, GeneratedBy: null }
-            ? activity : activity with { Placement = activity.Placement.WithoutSite, GeneratedBy = null };
+        activity is { Placement.Site: null, IsGenerated: false } ? activity
+            : activity with { Placement = activity.Placement.WithoutSite, GeneratedBy = null, IsUnsigned = false };
 
     private static bool Touches(ActivitySpec activity, DataRef kept) =>
         (kept is DataRef.Output output && output.Activity == activity.Name)

@@ -1,0 +1,159 @@
+using System.Runtime.CompilerServices;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Wire;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Handles the requests of the program of an open campaign (docs/design/steering.md).</summary>
+internal sealed class ProgramRequestHandler(
+    LocalAgentInfo facts, ICoreReader reader, SubmissionHandler submissions, SettingCheck settings, ReadBarrier barrier)
+{
+    private const int PageSize = 4096;
+
+    /// <param name="request">The request.</param>
+    /// <param name="caller">The campaign's owner.</param>
+    /// <param name="hosted">The attempt at this agent that runs the program; null if the owner has signed.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    internal async Task<V1.AppendReply> AppendAsync(
+        V1.AppendRequest request,
+        CampaignOwner caller,
+        (CampaignId Campaign, Attempt Attempt)? hosted,
+        CancellationToken cancellationToken)
+    {
+        LogEntry.CampaignAppended entry = Decode(request.AppendDigest is { } digest
+            ? await submissions.ReadUploadAsync(ModelCodec.Decode(digest), caller, cancellationToken)
+            : request.Append.Memory);
+        CampaignAppend append = entry.Append;
+        if (hosted is { } own && own.Campaign != append.Campaign)
+        {
+            throw new SwarmException(ErrorCode.NotAllowed, $"the program of {own.Campaign} can add only to that one");
+        }
+
+        // The append before may have gone to another agent.
+        if (!await reader.QueryAsync((core, _) => IsNext(core.Queries, append), cancellationToken))
+        {
+            await barrier.WaitAsync("", cancellationToken);
+        }
+
+        if (await reader.QueryAsync((core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken)
+            is not var (graph, owner, site))
+        {
+            return new V1.AppendReply();
+        }
+
+        IReadOnlyList<string> warnings = [];
+        if (append is not { Activities.Count: 0, Files.Count: 0 })
+        {
+            graph = Appender.Grow(graph, SiteReferences.SeenFrom(site, append), isSigned: hosted is null);
+            Require(graph);
+            warnings = await submissions.PrepareAsync(
+                new CampaignDocument(entry.Bytes, entry.Body, graph) { Owner = owner },
+                new V1.SubmitRequest { ShellVariables = { request.ShellVariables } },
+                cancellationToken);
+        }
+
+        entry = hosted is null ? entry with { Requester = submissions.Authenticate(entry.SignedText, request.Order) }
+            : entry with { Attempt = hosted.Value.Attempt };
+        return await submissions.AppendAsync(entry, cancellationToken) is { } reason && await reader.QueryAsync(
+            (core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken) is not null
+                ? throw new SwarmException(ErrorCode.CampaignInvalid, $"the steps were not added: {reason}")
+                : new V1.AppendReply { Warnings = { warnings } };
+    }
+
+    internal async IAsyncEnumerable<V1.ProgramPage> ReadAsync(
+        V1.ProgramRequest request, CampaignOwner caller, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        (CampaignGraph graph, CampaignHeader header) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                CampaignAccess.Require(caller, found, "continue it");
+                return (found.Graph, found.Header);
+            },
+            cancellationToken);
+        yield return new V1.ProgramPage
+        {
+            State = (V1.ProgramState)header.Program.State,
+            Appends = header.Program.Appends,
+            Writer = header.Program.Writer,
+            InSwarm = header.Program.IsInSwarm,
+            Name = graph.Name,
+            LastChange = header.LastChange,
+        };
+        if (request.OnlyState)
+        {
+            yield break;
+        }
+
+        foreach (ActivitySpec[] steps in graph.Activities.Where(one => one.Declaration != 0).Chunk(PageSize))
+        {
+            yield return new V1.ProgramPage
+            {
+                Steps = { steps.Select(step => step.Name) },
+                Declarations = { steps.Select(step => step.Declaration) },
+            };
+        }
+
+        foreach (CarriedFile[] files in graph.Files.Chunk(PageSize / 8))
+        {
+            yield return new V1.ProgramPage { Files = { files.Select(ActivityWriter.Write) } };
+        }
+    }
+
+    private static bool IsNext(CoreQueries queries, CampaignAppend append) =>
+        queries.HeaderOf(append.Campaign)?.Program.Appends == append.Number - 1;
+
+    /// <summary>The campaign that an append would extend; null if it has that append.</summary>
+    /// <exception cref="SwarmException">It cannot take the append.</exception>
+    private static (CampaignGraph Graph, CampaignOwner Owner, string Site)? Before(
+        CoreQueries queries, CampaignAppend append, CampaignOwner caller, bool isSigned)
+    {
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, append.Campaign.Text);
+        ProgramProgress program = campaign.Header.Program;
+        return caller.VerificationError is not null || caller.Name != campaign.Owner.Name
+                ? throw new SwarmException(
+                    ErrorCode.NotAllowed, $"only {campaign.Owner}, who owns the campaign, may add to it; you are {caller}")
+            : (program.Appends, program.Writer) == (append.Number, append.Writer) ? null
+            : program.State == ProgramState.Canceled
+                ? throw new SwarmException(ErrorCode.Canceled, $"campaign {append.Campaign} was canceled")
+            : !program.IsOpen ? throw Conflict("is closed, and takes no more steps")
+            : program.Appends >= append.Number || (isSigned && program.IsInSwarm)
+                ? throw Conflict("is being continued by another run of its program")
+            : program.Appends < append.Number - 1
+                ? throw new SwarmException(ErrorCode.NotReady, "the agent is behind the log; try again soon")
+            : (campaign.Graph, campaign.Owner, queries.Sites.Name);
+
+        SwarmException Conflict(string what) => new(
+            ErrorCode.CampaignConflict,
+            $"campaign {append.Campaign} {what}; follow it with 'swarm campaign watch {append.Campaign}'");
+    }
+
+    private LogEntry.CampaignAppended Decode(ReadOnlyMemory<byte> bytes)
+    {
+        UnknownFields.RequireNone<V1.CampaignAppend>(
+            bytes, V1.CampaignAppend.Descriptor, $"agent {facts.Agent} (version {LocalAgentInfo.Version})");
+        try
+        {
+            return AppendEntryCodec.Read(bytes);
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.CampaignInvalid, $"The bytes are not an append: {bad.Message}", bad);
+        }
+    }
+
+    private void Require(CampaignGraph grown)
+    {
+        MetadataLimits.Require(grown);
+        settings.Require(grown);
+        if (WebhookAddress.ProblemsIn(grown.Latest.SelectMany(one => one.WithBodies())).ToList() is [_, ..] problems)
+        {
+            throw new CampaignInvalidException(problems);
+        }
+    }
+}

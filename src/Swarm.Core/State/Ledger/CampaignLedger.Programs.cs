@@ -1,0 +1,184 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.State.Ledger;
+
+// The transitions of a campaign that is open for the appends of its program (docs/design/steering.md).
+internal sealed partial class CampaignLedger
+{
+    /// <summary>Applies an append, whole or not at all.</summary>
+    /// <param name="author">The author of the entry.</param>
+    /// <param name="entry">The entry.</param>
+    /// <param name="site">The name of this site.</param>
+    /// <param name="applied">Receives the changes.</param>
+    internal void Append(AgentId author, LogEntry.CampaignAppended entry, string site, ApplyResult applied)
+    {
+        CampaignAppend append = entry.Append;
+        if (Find(append.Campaign) is not { Program: { IsOpen: true } program } campaign)
+        {
+            applied.IgnoreReason = "the campaign is not open";
+            return;
+        }
+
+        applied.IgnoreReason = GetWriterProblem(campaign, author, entry)
+            ?? (append.Number == program.Appends + 1 ? null : $"the campaign has {program.Appends} appends");
+        int first = campaign.Activities.Length;
+        if (applied.IgnoreReason is not null || !TryGrow(campaign, entry, site, applied))
+        {
+            return;
+        }
+
+        (program.Appends, program.Writer, program.HeardMicros) = (append.Number, append.Writer, _micros);
+        for (int added = first; added < campaign.Activities.Length; added++)
+        {
+            RecordChange(campaign, added, ActivityState.Created, applied, ChangeReason.None);
+        }
+
+        // Before they can start, so that a step which is canceled at once never does.
+        Withdraw(campaign, IndexesOf(campaign, append.Canceled), "its program has canceled it", applied);
+        for (int added = first; added < campaign.Activities.Length; added++)
+        {
+            if (campaign.Activities[added].State == ActivityState.Created)
+            {
+                AwaitParents(campaign, added, applied);
+            }
+        }
+
+        Excuse(campaign, IndexesOf(campaign, append.Handled));
+        program.State = append.State;
+        if (!program.IsOpen)
+        {
+            CloseProgram(campaign, append.Message, applied);
+        }
+    }
+
+    /// <summary>Closes the campaigns whose program was an activity that has ended without closing them.</summary>
+    internal void SettlePrograms(ApplyResult applied)
+    {
+        for (int i = 0; i < applied.Changes.Count; i++)
+        {
+            if (applied.Changes[i] is { Activity: >= 0 } change && change.State.IsFinal()
+                && Find(change.Campaign) is { Program: { IsOpen: true } program } campaign
+                && campaign.Graph.Program == change.Activity
+                && campaign.Activities[change.Activity].State is var state && state.IsFinal())
+            {
+                program.State = state == ActivityState.Completed ? ProgramState.Completed
+                    : state == ActivityState.Canceled ? ProgramState.Canceled : ProgramState.Failed;
+                CloseProgram(campaign, change.Message, applied);
+            }
+        }
+    }
+
+    // Older agents skip these fields, and another site delegates only single activities.
+    private LogEntry.CampaignSubmitted ClosedUnlessKnown(LogEntry.CampaignSubmitted submitted)
+    {
+        CampaignGraph graph = submitted.Graph;
+        bool isKept = graph.Settings.IsOpen
+            ? _protocol >= ProtocolVersion.OpenCampaigns && submitted.Owner.Site is null
+            : graph.Activities.All(one => one is { Steers: null, IsUnsigned: false, Append: 0 });
+        return isKept ? submitted : submitted with
+        {
+            Graph = CampaignGraph.Create(
+                graph.Id,
+                graph.Name,
+                [.. graph.Activities.Select(one => one with { Steers = null, IsUnsigned = false, Append = 0 })],
+                graph.Files,
+                graph.Settings with { IsOpen = false }),
+            HasOtherGraph = true,
+        };
+    }
+
+    private static IEnumerable<int> IndexesOf(CampaignRecord campaign, IReadOnlyList<string> names) => names
+        .Select(name => campaign.Graph.TryFind(name, out int index) ? index : -1)
+        .Where(index => index >= 0 && index != campaign.Graph.Program);
+
+    // A step that was skipped shows the program the failure above it.
+    private static void Excuse(CampaignRecord campaign, IEnumerable<int> seen)
+    {
+        Stack<int> open = new(seen);
+        while (open.TryPop(out int index))
+        {
+            ActivityState state = campaign.Activities[index].State;
+            if (MissingInputs.IsUnsuccessful(state) && campaign.Program!.Excused.Add(index)
+                && state == ActivityState.Skipped)
+            {
+                Array.ForEach(campaign.Graph.Parents(index).ToArray(), open.Push);
+            }
+        }
+    }
+
+    // An operator may stop another user's work, but not add to it in that user's name.
+    private string? GetWriterProblem(CampaignRecord campaign, AgentId author, LogEntry.CampaignAppended entry)
+    {
+        int hosted = campaign.Graph.Program;
+        return entry.Attempt is { } attempt
+            ? hosted >= 0 && campaign.Activities[hosted].Holder is var holder && holder.Agent == author
+                && IsOpen(IdOf(campaign, hosted), attempt, holder, out _)
+                    ? null : "its author does not run the campaign's program"
+            : hosted >= 0 ? "the swarm runs the campaign's program"
+            : entry.Requester != Requester.Local && entry.Requester.User.Name != campaign.Owner.Name
+                ? "only the owner of a campaign may add to it"
+            : CampaignPermissions.GetRefusalReason(entry.Requester.User, campaign.Owner, "add to it");
+    }
+
+    private bool TryGrow(CampaignRecord campaign, LogEntry.CampaignAppended entry, string site, ApplyResult applied)
+    {
+        CampaignAppend append = entry.Append;
+        if (append is { Activities.Count: 0, Files.Count: 0 })
+        {
+            return true;
+        }
+
+        if (campaign.Program!.SizeBytes + entry.SizeBytes > Appender.MaxBytes)
+        {
+            applied.IgnoreReason =
+                $"the steps of an open campaign may have {Appender.MaxBytes >> 20} MiB; {Appender.LimitRemedy}";
+            return false;
+        }
+
+        try
+        {
+            campaign.Grow(Appender.Grow(campaign.Graph, SiteReferences.SeenFrom(site, append), entry.Attempt is null));
+        }
+        catch (Exception bad) when (bad is CampaignInvalidException or FormatException)
+        {
+            applied.IgnoreReason = bad is CampaignInvalidException invalid ? $"{invalid.Problems[0]}" : bad.Message;
+            return false;
+        }
+
+        campaign.Program.SizeBytes += entry.SizeBytes;
+        applied.Grown.Add(campaign);
+        return true;
+    }
+
+    private void Withdraw(CampaignRecord campaign, IEnumerable<int> unwanted, string why, ApplyResult applied)
+    {
+        SortedSet<int> chosen = [.. unwanted.Where(index => !campaign.Activities[index].State.IsFinal())];
+        CancelEach(campaign, chosen, why, applied);
+        campaign.Program!.Excused.UnionWith(chosen);
+    }
+
+    private void CloseProgram(CampaignRecord campaign, string message, ApplyResult applied)
+    {
+        ProgramRecord program = campaign.Program!;
+        (campaign.RootCause, campaign.RootCauseMessage) = program.Failures
+            .Where(one => !program.Excused.Contains(one.Key))
+            .Select(one => (one.Key, one.Value))
+            .FirstOrDefault((-1, program.State == ProgramState.Failed ? $"its program has failed: {message}" : ""));
+        program.Failures.Clear();
+        if (program.State != ProgramState.Completed)
+        {
+            Withdraw(
+                campaign,
+                Enumerable.Range(0, campaign.Activities.Length)
+                    .Where(index => index != campaign.Graph.Program && campaign.Graph.Activities[index].Hook is null),
+                "its program has not completed",
+                applied);
+        }
+
+        // The hooks of the campaign are settled at each of its changes.
+        campaign.State = ActivityState.Running;
+        RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+    }
+}
