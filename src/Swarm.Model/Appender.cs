@@ -13,6 +13,12 @@ internal static class Appender
     /// <summary>What a program does at one of those limits.</summary>
     internal const string LimitRemedy = "await what the program still needs, and go on with it in a new Campaign";
 
+    /// <summary>The remedy for <see cref="HasChanged"/>.</summary>
+    internal const string VersionRemedy = "give each version a name of its own, or pass its content as a value";
+
+    /// <summary>The problem of a bundled file or folder that is not the same for all steps.</summary>
+    internal static string HasChanged(string path) => $"'{Printable.Of(path, 300)}' has changed since a step got it";
+
     /// <summary>The campaign with the activities and files of an append.</summary>
     /// <param name="graph">The campaign.</param>
     /// <param name="append">The append.</param>
@@ -36,7 +42,7 @@ internal static class Appender
         {
             if (RefPath.WithFolders(file.Path).FirstOrDefault(graph.ReadsBundled) is { } read)
             {
-                problems.Add(null, $"'{Printable.Of(read)}' has changed since a step got it", "give each version a name");
+                problems.Add(null, HasChanged(read), VersionRemedy);
             }
             else if (!isSigned && file.Source.Length > 0)
             {

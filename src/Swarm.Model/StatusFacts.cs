@@ -60,6 +60,9 @@ public sealed record StatusFacts
     /// <summary>Whether a function has printed something, apart from the exception with which it failed.</summary>
     internal bool HasPrinted { get; init; }
 
+    /// <summary>Whether another attempt follows a failure. Only the events of an open campaign say so.</summary>
+    internal bool IsRetried { get; init; }
+
     /// <summary>The digest of the outputs whose destinations the attempt has claimed, and is about to fill.</summary>
     internal Digest? Claim { get; init; }
 

@@ -27,6 +27,7 @@ internal static class FactsCodec
             HasSavedCheckpoint = facts.HasSavedCheckpoint,
             AreLeftoversKept = facts.AreLeftoversKept,
             HasPrinted = facts.HasPrinted,
+            Retried = facts.IsRetried,
             Claim = facts.Claim is { } claim ? ModelCodec.Encode(claim) : null,
             CoveredWait = Encode(facts.Covered?.Wait),
         };
@@ -91,6 +92,7 @@ internal static class FactsCodec
         LeftoverLine = wire.HasLeftoverLine ? wire.LeftoverLine : null,
         AreLeftoversKept = wire.AreLeftoversKept,
         HasPrinted = wire.HasPrinted,
+        IsRetried = wire.Retried,
         Claim = wire.Claim?.Sha256.Length == Digest.SizeBytes ? ModelCodec.Decode(wire.Claim) : null,
         Covered = wire.HasCoveredNote ? (wire.CoveredNote, Decode(wire.CoveredWait)) : null,
     };

@@ -10,13 +10,13 @@ public sealed partial class Activity
     /// </summary>
     public Activity Survivors()
     {
-        if (_draft.Call is { } call)
+        if (Unsent.Call is { } call)
         {
             call.KeepSurvivors();
         }
         else
         {
-            _draft.Items = _draft.Items with { GathersSurvivors = true };
+            Unsent.Items = Unsent.Items with { GathersSurvivors = true };
         }
 
         return this;
@@ -28,7 +28,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity Keyed()
     {
-        _draft.Items = _draft.Items with { KeyColumn = Expansion.WholeLine };
+        Unsent.Items = Unsent.Items with { KeyColumn = Expansion.WholeLine };
         return this;
     }
 
@@ -37,7 +37,7 @@ public sealed partial class Activity
     public Activity KeyedBy(int column)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(column);
-        _draft.Items = _draft.Items with { KeyColumn = column };
+        Unsent.Items = Unsent.Items with { KeyColumn = column };
         return this;
     }
 }

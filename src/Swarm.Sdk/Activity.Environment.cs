@@ -13,7 +13,7 @@ public sealed partial class Activity
     /// </param>
     public Activity Conda(params string[] packagesOrFile)
     {
-        EnvironmentDraft.SetConda(_draft.Options, packagesOrFile);
+        EnvironmentDraft.SetConda(Unsent.Options, packagesOrFile);
         return this;
     }
 
@@ -21,7 +21,7 @@ public sealed partial class Activity
     /// <param name="names">Names such as <c>"samtools/1.19"</c>, in the order of loading. Nothing, for none.</param>
     public Activity Modules(params string[] names)
     {
-        EnvironmentDraft.SetModules(_draft.Options, names);
+        EnvironmentDraft.SetModules(Unsent.Options, names);
         return this;
     }
 
@@ -32,8 +32,8 @@ public sealed partial class Activity
     /// </param>
     public Activity Container(string image)
     {
-        EnvironmentDraft.Set(_draft.Options, CommonOptions.Container, image);
-        _draft.ReadsImage = true;
+        EnvironmentDraft.Set(Unsent.Options, CommonOptions.Container, image);
+        Unsent.ReadsImage = true;
         return this;
     }
 
@@ -45,7 +45,7 @@ public sealed partial class Activity
     /// <param name="variable">The variable; by default the name in upper case, with '_' for '-' and '.'.</param>
     public Activity Secret(string name, string? variable = null)
     {
-        EnvironmentDraft.AddSecret(_draft.Options, name, variable);
+        EnvironmentDraft.AddSecret(Unsent.Options, name, variable);
         return this;
     }
 }

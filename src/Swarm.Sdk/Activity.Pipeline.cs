@@ -12,7 +12,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity InStep(string step)
     {
-        _draft.Step = step;
+        Unsent.Step = step;
         return this;
     }
 
@@ -23,7 +23,7 @@ public sealed partial class Activity
     /// </param>
     public Activity Saves(string output, string? path = null)
     {
-        _draft.Saved = [.. _draft.Saved, new SavedDraft(output, path)];
+        Unsent.Saved = [.. Unsent.Saved, new SavedDraft(output, path)];
         return this;
     }
 
@@ -31,7 +31,7 @@ public sealed partial class Activity
     /// <param name="folder">A path in the results folder; empty for that folder itself.</param>
     public Activity SavesIn(string folder)
     {
-        _draft.Saved = [.. _draft.Saved, new SavedDraft(null, folder)];
+        Unsent.Saved = [.. Unsent.Saved, new SavedDraft(null, folder)];
         return this;
     }
 

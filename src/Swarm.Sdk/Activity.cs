@@ -16,7 +16,7 @@ public sealed partial class Activity
     {
         Campaign = campaign;
         _draft = draft;
-        Output = new Output(draft.Name);
+        Output = new Output(draft.Name) { Owner = this };
     }
 
     /// <summary>The activity's name, unique in the campaign.</summary>
@@ -29,11 +29,16 @@ public sealed partial class Activity
 
     internal ActivityDraft Draft => _draft;
 
+    private ActivityDraft Unsent => _draft.SentAs is null ? _draft : throw new SwarmException(
+        ErrorCode.CampaignInvalid,
+        $"'{Printable.Of(Name, 60)}' cannot be changed, because an await has sent it. Give a step its settings where "
+        + "you add it, and add steps from one thread at a time.");
+
     /// <summary>Declares inputs. Each is staged into the working directory before the activity starts.</summary>
     /// <param name="inputs">Data references, or outputs of other activities, which become dependencies.</param>
     public Activity Reads(params Input[] inputs)
     {
-        _draft.Inputs.AddRange(inputs.Select(input => new InputDraft(input)));
+        Unsent.Inputs.AddRange(inputs.Select(input => new InputDraft(input)));
         return this;
     }
 
@@ -43,7 +48,7 @@ public sealed partial class Activity
     /// </param>
     public Activity Writes(params string[] outputs)
     {
-        _draft.Outputs.AddRange(outputs);
+        Unsent.Outputs.AddRange(outputs);
         return this;
     }
 
@@ -51,7 +56,7 @@ public sealed partial class Activity
     /// <param name="outputs">Files or folders, as for <see cref="Writes(string[])"/>.</param>
     public Activity MayWrite(params string[] outputs)
     {
-        _draft.OptionalOutputs = [.. _draft.OptionalOutputs, .. outputs];
+        Unsent.OptionalOutputs = [.. Unsent.OptionalOutputs, .. outputs];
         return this;
     }
 
@@ -62,14 +67,14 @@ public sealed partial class Activity
     /// <param name="optional">Whether the activity completes although nothing matches.</param>
     public Activity WritesMatching(string pattern, bool optional = false)
     {
-        _draft.OutputPatterns = [.. _draft.OutputPatterns, new OutputPattern(pattern, optional)];
+        Unsent.OutputPatterns = [.. Unsent.OutputPatterns, new OutputPattern(pattern, optional)];
         return this;
     }
 
     /// <summary>Reads one file and gives it to the program as standard input.</summary>
     public Activity Stdin(Input file)
     {
-        _draft.StandardInput = file;
+        Unsent.StandardInput = file;
         return Reads(file);
     }
 
@@ -77,7 +82,7 @@ public sealed partial class Activity
     /// <param name="path">A path below the working directory.</param>
     public Activity Stdout(string path)
     {
-        _draft.StandardOutput = path;
+        Unsent.StandardOutput = path;
         return this;
     }
 
@@ -85,7 +90,7 @@ public sealed partial class Activity
     /// <param name="path">A path below the working directory; it may be that of standard output.</param>
     public Activity Stderr(string path)
     {
-        _draft.StandardError = path;
+        Unsent.StandardError = path;
         return this;
     }
 
@@ -93,7 +98,7 @@ public sealed partial class Activity
     /// <param name="pattern">A regular expression, searched in each line of standard output and standard error.</param>
     public Activity FailsOn([StringSyntax(StringSyntaxAttribute.Regex)] string pattern)
     {
-        _draft.FailurePatterns = [.. _draft.FailurePatterns, pattern];
+        Unsent.FailurePatterns = [.. Unsent.FailurePatterns, pattern];
         return this;
     }
 
@@ -104,8 +109,8 @@ public sealed partial class Activity
     /// <param name="paths">Files or folders below the working directory.</param>
     public Activity Checkpoint(params string[] paths)
     {
-        CheckpointPolicy before = _draft.Checkpoint ?? new CheckpointPolicy([]);
-        _draft.Checkpoint = before with { Paths = [.. before.Paths, .. paths] };
+        CheckpointPolicy before = Unsent.Checkpoint ?? new CheckpointPolicy([]);
+        Unsent.Checkpoint = before with { Paths = [.. before.Paths, .. paths] };
         return this;
     }
 
@@ -114,7 +119,7 @@ public sealed partial class Activity
     /// <param name="grace">The time that the program has between SIGTERM and SIGKILL; null for the default.</param>
     public Activity CheckpointEvery(TimeSpan interval, TimeSpan? grace = null)
     {
-        _draft.Checkpoint = new CheckpointPolicy(_draft.Checkpoint?.Paths ?? [], interval, grace);
+        Unsent.Checkpoint = new CheckpointPolicy(Unsent.Checkpoint?.Paths ?? [], interval, grace);
         return this;
     }
 
@@ -122,7 +127,7 @@ public sealed partial class Activity
     /// <param name="priority">-1000 to 1000; higher runs first. The default is 0.</param>
     public Activity Priority(int priority)
     {
-        _draft.Priority = priority;
+        Unsent.Priority = priority;
         return this;
     }
 
@@ -131,14 +136,14 @@ public sealed partial class Activity
     /// <param name="max">How many may run at a time.</param>
     public Activity Limit(string name, int max)
     {
-        _draft.Limits = [.. _draft.Limits.Where(limit => limit.Name != name), new ConcurrencyLimit(name, max)];
+        Unsent.Limits = [.. Unsent.Limits.Where(limit => limit.Name != name), new ConcurrencyLimit(name, max)];
         return this;
     }
 
     /// <summary>Sets the working directory, by default <c>@agentdir/NAME</c>.</summary>
     public Activity WorksIn(string folder)
     {
-        _draft.WorkingDirectory = folder;
+        Unsent.WorkingDirectory = folder;
         return this;
     }
 
@@ -148,14 +153,14 @@ public sealed partial class Activity
     /// </summary>
     public Activity LeavesIn(string folder)
     {
-        _draft.OutputDirectory = folder;
+        Unsent.OutputDirectory = folder;
         return this;
     }
 
     /// <summary>Adds dependencies on activities without reading their outputs.</summary>
     public Activity After(params Activity[] activities)
     {
-        _draft.After.AddRange(activities);
+        Unsent.After.AddRange(activities);
         return this;
     }
 
@@ -167,7 +172,7 @@ public sealed partial class Activity
     public Activity AsHook(HookEvent on, Activity? of = null)
     {
         bool isStartOfBlock = on == HookEvent.Start && of?.Draft.Block is not null;
-        _draft.Hook = new ActivityHook(on, isStartOfBlock ? Expansion.GeneratorOf(of!.Name) : of?.Name);
+        Unsent.Hook = new ActivityHook(on, isStartOfBlock ? Expansion.GeneratorOf(of!.Name) : of?.Name);
         return this;
     }
 
@@ -179,7 +184,7 @@ public sealed partial class Activity
     /// <param name="gpus">The number of GPUs.</param>
     public Activity Needs(double cores = 1, string? memory = null, int gpus = 0)
     {
-        _draft.Needs = new NeedsDraft(cores, memory, gpus);
+        Unsent.Needs = new NeedsDraft(cores, memory, gpus);
         return this;
     }
 
@@ -190,7 +195,7 @@ public sealed partial class Activity
     /// </param>
     public Activity On(string place)
     {
-        _draft.Place = place;
+        Unsent.Place = place;
         return this;
     }
 
@@ -199,7 +204,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity StayAtSite()
     {
-        _draft.StaysAtSite = true;
+        Unsent.StaysAtSite = true;
         return this;
     }
 
@@ -210,7 +215,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity InOrder()
     {
-        _draft.IsInOrder = true;
+        Unsent.IsInOrder = true;
         return this;
     }
 
@@ -218,7 +223,7 @@ public sealed partial class Activity
     /// <param name="times">The number of retries, 0 to 1000.</param>
     public Activity Retry(int times)
     {
-        _draft.Retries = times;
+        Unsent.Retries = times;
         return this;
     }
 
@@ -230,14 +235,14 @@ public sealed partial class Activity
     public Activity Retry(int times, double memoryFactor = 1, double timeFactor = 1, TimeSpan backoff = default)
     {
         RetryPolicy policy = new((int)Math.Round(memoryFactor * 100), (int)Math.Round(timeFactor * 100), backoff);
-        _draft.RetryPolicy = policy == new RetryPolicy() ? null : policy;
+        Unsent.RetryPolicy = policy == new RetryPolicy() ? null : policy;
         return Retry(times);
     }
 
     /// <summary>Limits how long one attempt may run.</summary>
     public Activity Within(TimeSpan limit)
     {
-        _draft.TimeLimit = limit;
+        Unsent.TimeLimit = limit;
         return this;
     }
 
@@ -247,7 +252,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity Lease(TimeSpan time)
     {
-        _draft.Lease = time;
+        Unsent.Lease = time;
         return this;
     }
 
@@ -257,7 +262,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity WaitsUpTo(TimeSpan limit)
     {
-        _draft.WaitLimit = limit;
+        Unsent.WaitLimit = limit;
         return this;
     }
 
@@ -266,7 +271,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity Takes(TimeSpan expected)
     {
-        _draft.ExpectedTime = expected;
+        Unsent.ExpectedTime = expected;
         return this;
     }
 
@@ -277,7 +282,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity Repeatable()
     {
-        _draft.IsRepeatable = true;
+        Unsent.IsRepeatable = true;
         return this;
     }
 
@@ -286,7 +291,7 @@ public sealed partial class Activity
     /// </summary>
     public Activity Intermediate()
     {
-        _draft.IsIntermediate = true;
+        Unsent.IsIntermediate = true;
         return this;
     }
 
@@ -296,14 +301,14 @@ public sealed partial class Activity
     /// </summary>
     public Activity Copies(int count)
     {
-        _draft.Copies = count;
+        Unsent.Copies = count;
         return this;
     }
 
     /// <summary>Sets an environment variable for the program.</summary>
     public Activity Env(string name, string value)
     {
-        _draft.Environment[name] = value;
+        Unsent.Environment[name] = value;
         return this;
     }
 
@@ -313,7 +318,7 @@ public sealed partial class Activity
     /// <param name="plugin">The plugin's name, as <c>swarm plugin list</c> shows it.</param>
     public Activity By(string plugin)
     {
-        _draft.Plugin = plugin;
+        Unsent.Plugin = plugin;
         return this;
     }
 
@@ -324,7 +329,7 @@ public sealed partial class Activity
     /// <param name="value">At most 1,024 characters, on one line.</param>
     public Activity Metadata(string key, string value)
     {
-        (_draft.Metadata ??= new MetadataDraft()).Set(key, value);
+        (Unsent.Metadata ??= new MetadataDraft()).Set(key, value);
         return this;
     }
 
@@ -334,14 +339,14 @@ public sealed partial class Activity
     /// <param name="value">The value.</param>
     public Activity OutputMetadata(string output, string key, string value)
     {
-        (_draft.Metadata ??= new MetadataDraft()).Set(output, key, value);
+        (Unsent.Metadata ??= new MetadataDraft()).Set(output, key, value);
         return this;
     }
 
     /// <summary>Sets a plugin option.</summary>
     public Activity With(string option, string value)
     {
-        _draft.Options[option] = value;
+        Unsent.Options[option] = value;
         return this;
     }
 
@@ -354,10 +359,10 @@ public sealed partial class Activity
     public Activity ForEach<T>(string names, IEnumerable<T> values)
     {
         string[] texts = [.. values.Select(value => string.Create(CultureInfo.InvariantCulture, $"{value}"))];
-        _draft.UnencodableValue ??= texts.FirstOrDefault(ElementGrid.ContainsSeparator);
-        _draft.HasGrid = true;
-        _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
-            _draft.Options.GetValueOrDefault(ElementGrid.Option), names, texts);
+        Unsent.UnencodableValue ??= texts.FirstOrDefault(ElementGrid.ContainsSeparator);
+        Unsent.HasGrid = true;
+        Unsent.Options[ElementGrid.Option] = ElementGrid.Multiply(
+            Unsent.Options.GetValueOrDefault(ElementGrid.Option), names, texts);
         return this;
     }
 
@@ -368,7 +373,7 @@ public sealed partial class Activity
     public Activity ForEach(SampleSheet sheet)
     {
         // A column that is repeated, or has notes with line breaks, matters only if the command uses it.
-        string command = _draft.Line ?? string.Join(' ', _draft.Arguments);
+        string command = Unsent.Line ?? string.Join(' ', Unsent.Arguments);
         (int Column, string Name)[] columns =
         [
             .. from column in sheet.Named
@@ -379,11 +384,11 @@ public sealed partial class Activity
                select (column, alike.Key),
         ];
         sheet.RefuseTitle(title => IsUsed(Placeholder(title)) && columns.All(one => one.Name != Placeholder(title)));
-        _draft.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row.Cells[one.Column]))
+        Unsent.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row.Cells[one.Column]))
             .FirstOrDefault(ElementGrid.ContainsSeparator);
-        _draft.HasGrid = true;
-        _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
-            _draft.Options.GetValueOrDefault(ElementGrid.Option),
+        Unsent.HasGrid = true;
+        Unsent.Options[ElementGrid.Option] = ElementGrid.Multiply(
+            Unsent.Options.GetValueOrDefault(ElementGrid.Option),
             [.. columns.Select(one => one.Name)],
             [.. sheet.Select(row => string.Join('\t', columns.Select(one => row.Cells[one.Column])))]);
         return this;

@@ -228,7 +228,7 @@ public sealed partial class Campaign
 
     /// <summary>
     /// Submits the campaign and returns once it is durable. It uses the agent in <c>SWARM_AGENT</c>, or else the first
-    /// local agent.
+    /// local agent. It takes no steps afterwards. If the program has awaited a step before, this only closes it.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting for the response; it is safe to retry with the same id.</param>
     /// <exception cref="CampaignInvalidException">
@@ -239,6 +239,11 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
+        if (_open is not null)
+        {
+            return await CloseAsync(_open, cancellationToken).ConfigureAwait(false);
+        }
+
         FrozenCampaign frozen = await FreezeAsync(null, cancellationToken).ConfigureAwait(false);
         await CampaignNotice.PlanAndExitAsync(frozen, cancellationToken).ConfigureAwait(false);
         SwarmClient client = SwarmClient.Connect();
@@ -269,6 +274,11 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
+        if (_open is not null)
+        {
+            return await CloseAsync(_open, cancellationToken).ConfigureAwait(false);
+        }
+
         FrozenCampaign frozen = await FreezeAsync(client, cancellationToken).ConfigureAwait(false);
         await CampaignNotice.PlanAndExitAsync(frozen, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings = await SendAsync(client, frozen, cancellationToken).ConfigureAwait(false);
@@ -283,7 +293,18 @@ public sealed partial class Campaign
     internal async Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken)
     {
         MapActivities = await MapWidth.ChooseAsync(this, client, cancellationToken).ConfigureAwait(false);
-        return await new CampaignFreezer(this, client).FreezeAsync(cancellationToken).ConfigureAwait(false);
+        FrozenCampaign frozen =
+            await new CampaignFreezer(this, client).FreezeAsync(cancellationToken).ConfigureAwait(false);
+        return LatestRun is not { } earlier || frozen.Graph.Id.Text == earlier.Id || frozen.Resumes is not null ? frozen
+            : frozen with
+            {
+                Warnings =
+                [
+                    .. frozen.Warnings,
+                    $"this dispatch runs the steps of campaign {earlier.Id} again; to add steps to a running campaign, "
+                        + "await them without DispatchAsync()",
+                ],
+            };
     }
 
     /// <summary>The frozen campaign with the id of the one that it resumes, if it is to resume one.</summary>
@@ -292,7 +313,9 @@ public sealed partial class Campaign
         (CampaignResume.Requested ?? frozen.Resumes) is { } earlier && !CampaignFreezer.IsFresh
             ? CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken) : Task.FromResult(frozen);
 
-    private static async Task<IReadOnlyList<string>> SendAsync(
+    /// <summary>Submits a frozen campaign and tells the command that runs this program.</summary>
+    /// <returns>The warnings.</returns>
+    internal static async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         frozen = await WithResumeAsync(frozen, client, cancellationToken).ConfigureAwait(false);
@@ -330,7 +353,11 @@ public sealed partial class Campaign
 
         draft.Printed = Root.Printed.Take(draft.Name);
         Activity activity = new(this, draft);
-        _activities.Add(activity);
+        lock (Gate)
+        {
+            _activities.Add(activity);
+        }
+
         return activity;
     }
 }

@@ -5,14 +5,14 @@ namespace Swarm.Sdk;
 /// If a function threw, <see cref="Exception.InnerException"/> has the type and the message of that exception, but none
 /// of its other properties.
 /// </remarks>
-public sealed class FunctionException : SwarmException
+public sealed class FunctionException : StepException
 {
     internal FunctionException(ErrorCode code, string message, string activity, StatusFacts cause)
-        : base(code, message, Functions.Results.ThrownException.Of(cause)) =>
-        (Activity, TypeName, Location) = (activity, cause.Exception, cause.Exception.Length > 0 ? cause.Location : "");
+        : base(code, message, activity, cause, Functions.Results.ThrownException.Of(cause)) =>
+        (TypeName, Location) = (cause.Exception, cause.Exception.Length > 0 ? cause.Location : "");
 
     /// <summary>The name of the activity that is the cause.</summary>
-    public string Activity { get; }
+    public new string Activity => base.Activity;
 
     /// <summary>The full name of the type of exception that its function threw; empty for any other failure.</summary>
     public string TypeName { get; }

@@ -28,6 +28,9 @@ public abstract class Future
             $"A script cannot name the file that '{Printable.Of(Activity.Name, 60)}' returns. Let a function write or "
             + "copy it to 'var file = Out(NAME);', and name that step's Output[NAME].");
 
+    /// <inheritdoc cref="Activity.Cancel"/>
+    public void Cancel() => Activity.Cancel();
+
     /// <summary>In a command line, the path of the JSON file with its value.</summary>
     /// <exception cref="InvalidOperationException">It is called inside a function, which needs the value.</exception>
     public override string ToString() => _activity is not null ? File.ToString()

@@ -5,7 +5,7 @@ namespace Swarm.Sdk;
 
 /// <summary>
 /// The result that a function will return. A function that takes or captures it runs after its activity. The campaign's
-/// program gets the value with <c>await</c>, after the dispatch.
+/// program gets the value with <c>await</c>.
 /// </summary>
 /// <typeparam name="T">The type of the value.</typeparam>
 public sealed class Future<T> : Future, IFuture<T>
@@ -25,14 +25,17 @@ public sealed class Future<T> : Future, IFuture<T>
     public T Value => _staged is not null ? _staged.Value : throw new SwarmException(
         ErrorCode.CampaignInvalid,
         $"The Value of '{Printable.Of(Activity.Name, 60)}' exists only inside a function that captures it. Pass the "
-        + "future itself, or await it after DispatchAsync().");
+        + "future itself, or await it.");
 
     Future IFuture<T>.Untyped => this;
 
-    /// <summary>Waits for the value in the latest dispatch of its campaign, and downloads it.</summary>
+    /// <summary>
+    /// Waits for the value and downloads it. Without <see cref="Campaign.DispatchAsync(CancellationToken)"/>, this
+    /// sends the steps so far, and the campaign stays open for further ones.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting; the campaign goes on.</param>
     /// <exception cref="FunctionException">The function has failed, or one that it depends on.</exception>
-    /// <exception cref="SwarmException">The campaign is not dispatched, or no agent is reachable.</exception>
+    /// <exception cref="SwarmException">The steps are invalid, or no agent is reachable.</exception>
     public Task<T> GetAsync(CancellationToken cancellationToken = default) =>
         _staged is null ? FutureReader.ReadAsync<T>(this, cancellationToken) : Task.FromResult(_staged.Value);
 

@@ -6,7 +6,7 @@ namespace Swarm.Sdk;
 /// The future output of an activity. Reading it creates a dependency. Interpolated into a command line, it becomes the
 /// path of the staged data.
 /// </summary>
-public sealed class Output
+public sealed partial class Output
 {
     private readonly DataRef.Output _reference;
 
@@ -18,12 +18,15 @@ public sealed class Output
 
     internal DataRef.Output Reference => _reference;
 
+    /// <summary>The step that writes it; null if that is not known here.</summary>
+    internal Activity? Owner { get; init; }
+
     private string? StagedPath { get; init; }
 
     /// <summary>Selects one file or folder.</summary>
     /// <param name="path">The base name of a declared output, optionally followed by a path below it.</param>
     public Output this[string path] =>
-        StagedPath is null ? new(_reference.Activity, RefPath.Join(_reference.Path, path))
+        StagedPath is null ? new(_reference.Activity, RefPath.Join(_reference.Path, path)) { Owner = Owner }
         // A whole output of one file was staged as that file.
         : File.Exists(StagedPath) && System.IO.Path.GetFileName(StagedPath) == path ? this
         : At(System.IO.Path.Combine(StagedPath, path));

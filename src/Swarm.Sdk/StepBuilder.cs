@@ -46,11 +46,12 @@ public sealed partial class StepBuilder
 
     private Activity Add(Func<string, Activity> create)
     {
+        using Lock.Scope turn = _campaign.Gate.EnterScope();
         IEnumerable<string> words =
             _keys.Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
         string name = string.Join('-', words.Prepend(_step));
         Activity? other = _campaign.Find(name);
-        if (other?.Campaign == _campaign && other.Draft.Keys?.SequenceEqual(_keys) == true)
+        if (other?.Campaign == _campaign && other.Draft is { SentAs: null, Keys: { } its } && its.SequenceEqual(_keys))
         {
             other.Draft.Repeats++;
         }
@@ -70,6 +71,14 @@ public sealed partial class StepBuilder
         if (_keys is [""])
         {
             yield return ("its only key is empty", "if it comes from a sheet, fill in the empty cell");
+        }
+
+        if (namesake is { SentAs: not null, Keys: { } same } && same.SequenceEqual(_keys))
+        {
+            string step = Describe(_step, _keys);
+            yield return (
+                $"its name is taken by another activity, because {step} is added again",
+                $"give each a key that tells it apart, such as the variable of the loop: {step[..^1]}, i)");
         }
 
         if (namesake?.Keys is { } keys && !keys.SequenceEqual(_keys))

@@ -563,11 +563,7 @@ public sealed class SwarmClient : IDisposable
 
         await new FileUploader(_link).PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
-        request.ShellVariables.Add(
-            from name in ThreadVariables.All.Concat(_link.IsOnThisHost ? ["PATH"] : [])
-            let value = Environment.GetEnvironmentVariable(name)
-            where value is not null
-            select $"{name}={value}");
+        request.ShellVariables.Add(ShellVariables());
         try
         {
             SubmitReply reply = await _link.CallAsync(
@@ -585,6 +581,13 @@ public sealed class SwarmClient : IDisposable
                 lost);
         }
     }
+
+    /// <summary>The variables of this process that an agent wants to know of, each as <c>NAME=VALUE</c>.</summary>
+    internal IEnumerable<string> ShellVariables() =>
+        from name in ThreadVariables.All.Concat(_link.IsOnThisHost ? ["PATH"] : [])
+        let value = Environment.GetEnvironmentVariable(name)
+        where value is not null
+        select $"{name}={value}";
 
     /// <summary>Plans an encoded campaign.</summary>
     internal async Task<CampaignPlan> PlanAsync(ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)

@@ -23,7 +23,8 @@ internal static class ControlMapping
             Agent = change.Agent?.Text ?? "",
             Code = new V1.ErrorCode { Number = (int)change.Code },
             Message = change.Message,
-            Facts = change.Message.Length > 0 || change.Facts.HasPrinted ? FactsCodec.Encode(change.Facts) : null,
+            Facts = change.Message.Length > 0 || change.Facts.HasPrinted || change.Facts.IsRetried
+                ? FactsCodec.Encode(change.Facts) : null,
             StagedBytes = figures.StagedBytes,
             StagingMicros = figures.StagingMicros,
             RanMicros = figures.RunMicros,

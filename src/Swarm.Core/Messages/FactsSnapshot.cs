@@ -8,6 +8,7 @@ public static class FactsSnapshot
     // The bits of one number.
     private const int LeftoversKept = 1;
     private const int Printed = 2;
+    private const int Retried = 4;
 
     public static ReadOnlyMemory<byte> Save(StatusFacts facts) => new SnapshotWriter().AddFacts(facts).Written;
 
@@ -20,7 +21,8 @@ public static class FactsSnapshot
             .AddWait(facts.Wait).Add(facts.IsOfPart).Add(facts.Output).Add(facts.Location).Add(facts.Exception)
             .Add((int)facts.LastCode).Add(facts.HasSavedCheckpoint).AddText(facts.SuspectGroup)
             .AddNumber(facts.LeftoverLine)
-            .Add((facts.AreLeftoversKept ? LeftoversKept : 0) | (facts.HasPrinted ? Printed : 0))
+            .Add((facts.AreLeftoversKept ? LeftoversKept : 0) | (facts.HasPrinted ? Printed : 0)
+                | (facts.IsRetried ? Retried : 0))
             .AddClaim(facts.Claim).AddCovered(facts.Covered);
 
     internal static StatusFacts Facts(this SnapshotReader from) => !from.Flag() ? StatusFacts.None : new()
@@ -40,6 +42,7 @@ public static class FactsSnapshot
         LeftoverLine = from.Number(),
         AreLeftoversKept = from.Int32() is var flags && (flags & LeftoversKept) != 0,
         HasPrinted = (flags & Printed) != 0,
+        IsRetried = (flags & Retried) != 0,
         Claim = from.Flag() ? from.Digest() : null,
         Covered = from.Flag() ? (from.Text(), from.Wait()) : null,
     };

@@ -106,6 +106,9 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>The keys in its name, as its author gave them; null without a step's script.</summary>
     internal IReadOnlyList<string>? Keys { get; set; }
 
+    /// <summary>The activities that stand for it in an open campaign; null until it is frozen for one.</summary>
+    internal IReadOnlyList<string>? SentAs { get; set; }
+
     /// <summary>How often its step was added again with the same keys.</summary>
     internal int Repeats { get; set; }
 
@@ -133,7 +136,7 @@ internal sealed class ActivityDraft(string name, string plugin)
     internal ActivityDraft CopyAs(string copyName)
     {
         ActivityDraft copy = (ActivityDraft)MemberwiseClone();
-        (copy.Name, copy.Call, copy.Problems) = (copyName, null, []);
+        (copy.Name, copy.Call, copy.Problems, copy.SentAs) = (copyName, null, [], null);
         (copy.Options, copy.Environment) = (new(Options), new(Environment));
         (copy.Inputs, copy.Outputs, copy.After) = ([.. Inputs], [.. Outputs], [.. After]);
         return copy;

@@ -9,16 +9,30 @@ internal static class BlockFreezer
     /// A step is repeated. Each repetition would cause further problems, which bury that one.
     /// </exception>
     internal static ActivitySpec[] FreezeAll(
-        Campaign campaign, List<CampaignProblem> problems, List<string> warnings) =>
+        Campaign campaign, List<CampaignProblem> problems, List<string> warnings, OpenDraft? open = null) =>
         RepeatedSteps.In(campaign).ToArray() is [_, ..] repeated
             ? throw new CampaignInvalidException([.. problems, .. repeated])
             : CallExpander.WithoutUnusedJoins(
-                campaign, FreezeAll(campaign, problems, new CallWriter(problems, warnings)));
+                campaign,
+                FreezeAll(campaign, problems, open?.Calls ?? new CallWriter(problems, warnings)),
+                open?.UnusedJoins ?? []);
 
     private static ActivitySpec[] FreezeAll(Campaign scope, List<CampaignProblem> problems, CallWriter calls)
     {
-        List<ActivitySpec> all = new(scope.Activities.Count);
-        foreach (Activity activity in scope.Activities.SelectMany(one => CallExpander.Expand(one, calls)))
+        List<ActivitySpec> all = new(scope.Unsent.Count);
+        foreach (Activity step in scope.Unsent)
+        {
+            int first = all.Count;
+            Add(step, all, problems, calls);
+            step.Draft.SentAs = scope.IsOpening ? [.. all.Skip(first).Select(spec => spec.Name)] : null;
+        }
+
+        return [.. all];
+    }
+
+    private static void Add(Activity step, List<ActivitySpec> all, List<CampaignProblem> problems, CallWriter calls)
+    {
+        foreach (Activity activity in CallExpander.Expand(step, calls))
         {
             ActivitySpec spec = new ActivityFreezer(activity, problems).Freeze();
             if (activity.Draft is
@@ -42,8 +56,6 @@ internal static class BlockFreezer
                 all.Add(spec);
             }
         }
-
-        return [.. all];
     }
 
     /// <summary>The activities that a body depends on and that are outside it.</summary>
@@ -120,7 +132,10 @@ internal static class BlockFreezer
     {
         ActivitySpec[] activities = FreezeAll(body.Scope, problems, calls);
         HashSet<string> outer =
-            [.. body.Scope.Parent!.Scopes.SelectMany(scope => scope.Activities).Select(activity => activity.Name)];
+        [
+            .. activities.SelectMany(spec => spec.Dependencies().Append(spec.Name))
+                .Where(name => body.Scope.Parent!.Find(name) is not null),
+        ];
         problems.AddRange(activities.Where(spec => outer.Contains(spec.Name) || spec.Name == Expansion.Plugin).Select(
             spec => new CampaignProblem(
                 spec.Name, $"its name is taken outside the body of '{expansion.Join}'", "give it another name")));

@@ -10,6 +10,9 @@ internal sealed class CampaignFolder(string root)
     private const int MaxReaders = 4;
     private const string NoContent = "/dev/null";
 
+    // A file that was written more recently can change again without getting another time.
+    private static readonly TimeSpan s_timeResolution = TimeSpan.FromSeconds(2);
+
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
     /// <summary>The folder of the campaign's source file.</summary>
@@ -37,7 +40,7 @@ internal sealed class CampaignFolder(string root)
     internal void Add(DataRef.Relative reference)
     {
         string full = Resolve(reference.Path);
-        if (File.Exists(full))
+        if (GeneratedFiles.Is(reference.Path) || File.Exists(full))
         {
             _files[reference.Path] = full;
         }
@@ -60,19 +63,37 @@ internal sealed class CampaignFolder(string root)
     }
 
     /// <summary>Hashes all added files with bounded parallelism.</summary>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <param name="hashed">The files that need not be read again unless they change, to which it adds.</param>
     /// <exception cref="SwarmException">A file cannot be read.</exception>
-    internal async Task<IReadOnlyList<LocalFile>> ReadAsync(CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<LocalFile>> ReadAsync(
+        CancellationToken cancellationToken, Dictionary<string, (LocalFile File, DateTime Changed)>? hashed = null)
     {
         KeyValuePair<string, string>[] entries = [.. _files];
-        LocalFile[] files = new LocalFile[entries.Length];
+        DateTime[] changed = Array.ConvertAll(entries, one => hashed is null ? default : ChangeOf(one.Key, one.Value));
+        LocalFile[] files =
+        [
+            .. entries.Select((one, i) =>
+                hashed?.GetValueOrDefault(one.Key) is var (file, then) && then == changed[i] ? file : null!),
+        ];
+        int[] unread = [.. Enumerable.Range(0, entries.Length).Where(i => files[i] is null)];
         ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxReaders, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(
-            Enumerable.Range(0, entries.Length),
+        await (unread.Length == 0 ? Task.CompletedTask : Parallel.ForEachAsync(
+            unread,
             bound,
-            async (i, ct) => files[i] = await ReadOneAsync(entries[i].Key, entries[i].Value, ct).ConfigureAwait(false))
+            async (i, ct) => files[i] = await ReadOneAsync(entries[i].Key, entries[i].Value, ct).ConfigureAwait(false)))
             .ConfigureAwait(false);
+        foreach (int i in hashed is null ? [] : unread.Where(i => changed[i] < DateTime.UtcNow - s_timeResolution))
+        {
+            hashed![entries[i].Key] = (files[i], changed[i]);
+        }
+
         return files;
     }
+
+    // The name of a generated file is its hash.
+    private static DateTime ChangeOf(string path, string full) =>
+        GeneratedFiles.Is(path) ? DateTime.UnixEpoch : File.GetLastWriteTimeUtc(RealPaths.Of(full));
 
     private static IEnumerable<string> EmptyFoldersAt(string folder) =>
         Directory.EnumerateDirectories(folder, "*", SearchOption.AllDirectories).Append(folder)

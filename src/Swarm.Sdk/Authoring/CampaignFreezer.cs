@@ -7,7 +7,10 @@ namespace Swarm.Sdk.Authoring;
 /// Validates a campaign, hashes its files and encodes it for submission. Draft and graph problems are reported
 /// together.
 /// </summary>
-internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
+/// <param name="campaign">The campaign.</param>
+/// <param name="client">Finds the outputs of earlier campaigns; null for the default.</param>
+/// <param name="open">The parts before these steps if the campaign is open; else null.</param>
+internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, OpenDraft? open = null)
 {
     /// <summary>Sets the campaign id: <c>swarm campaign run --id</c>.</summary>
     internal const string IdVariable = "SWARM_CAMPAIGN_ID";
@@ -15,7 +18,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
     /// <summary>Disables result reuse: <c>swarm campaign run --no-reuse</c>.</summary>
     internal const string FreshVariable = "SWARM_CAMPAIGN_FRESH";
 
-    private readonly List<CampaignProblem> _problems = [];
+    private readonly List<CampaignProblem> _problems = open?.Problems ?? [];
     private readonly SortedSet<string> _earlier = new(StringComparer.Ordinal);
 
     /// <summary>Whether result reuse is disabled, even for repeatable activities.</summary>
@@ -35,8 +38,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         }
 
         Array.ForEach([.. campaign.Projects.Values], project => project.Announce());
-        CampaignId id = ReadId();
-        PipelineFreezer pipeline = new(campaign, _problems);
+        CampaignId id = open?.Id ?? ReadId();
+        PipelineFreezer pipeline = new(campaign, _problems, open);
         ActivitySpec[] activities = pipeline.Freeze();
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
         activities = [.. activities.Select(new PythonImports(folder, activities).AddTo)];
@@ -44,20 +47,26 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         _problems.AddRange(OutputClashes.In(activities));
         _problems.AddRange(OutputSpelling.In(activities));
         AddFiles(withBodies, folder);
-        IReadOnlyList<LocalFile> files = await folder.ReadAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<LocalFile> files =
+            await folder.ReadAsync(cancellationToken, open?.Hashed).ConfigureAwait(false);
         CarriedFile[] carried =
         [
             .. files.Select(file => file.Carried),
             .. await EarlierOutputs.ResolveAsync(_earlier, client, cancellationToken).ConfigureAwait(false),
         ];
-        new BodyCheck(carried, _problems).Run(activities, _ => null);
-        DataRef[] marks = [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
+        CampaignGraph? before = open?.Graph;
+        new BodyCheck(carried, _problems).Run(
+            activities, name => before?.TryFind(name, out int index) == true ? before.Activities[index] : null);
+        activities = open is null || _problems.Count > 0 ? activities : OpenDraft.Declare(activities, carried);
+        DataRef[] marks = before is not null ? []
+            : [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
-        FrozenCampaign frozen = new(graph, CampaignBytes.Encode(graph), files)
+        files = before is null ? files : [.. files.IntersectBy(graph.LatestFiles, file => file.Carried)];
+        FrozenCampaign frozen = new(graph, before is null ? CampaignBytes.Encode(graph) : default, files)
         {
             Sources =
                 [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
-            Projects = campaign.Activities.Select(one => one.Draft).Where(draft => draft.Project is not null)
+            Projects = campaign.Unsent.Select(one => one.Draft).Where(draft => draft.Project is not null)
                 .DistinctBy(draft => draft.Name).ToDictionary(one => one.Name, one => RealPaths.Of(one.Project!)),
             StepsAreLabels = campaign.StepsAreLabels,
             LeftOut = pipeline.LeftOut,
@@ -159,12 +168,13 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
     private CampaignGraph Check(
         CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files, CarriedFile[] carried, DataRef[] kept)
     {
-        CampaignSettings settings = campaign.Annotations.ApplyTo(
+        CampaignSettings settings = open?.Graph?.Settings ?? campaign.Annotations.ApplyTo(
             new CampaignSettings
             {
                 Priority = campaign.Priority,
                 StaysAtSite = campaign.StaysAtSite,
                 KeptAtSite = kept,
+                IsOpen = open is not null,
             },
             activities,
             files,
@@ -184,8 +194,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         _problems.AddRange(limits.Kept);
         try
         {
-            CampaignGraph graph = CampaignGraph.Create(
-                id, campaign.Name, activities, carried, settings);
+            CampaignGraph graph = open?.Graph is not null ? open.Grow(activities, carried)
+                : CampaignGraph.Create(id, campaign.Name, activities, carried, settings);
             return _problems.Count == 0 ? graph : throw new CampaignInvalidException(_problems);
         }
         catch (CampaignInvalidException found) when (_problems.Count > 0 && found.Problems != _problems)

@@ -33,6 +33,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>Whether it has functions, whose values the program prints itself. An older SDK says none.</summary>
     public FunctionShare Functions { get; set; }
 
+    /// <summary>The number of this run of the program if the campaign is open; else 0.</summary>
+    public long Writer { get; set; }
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -47,6 +50,12 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
 
     private const int MaxLineBytes = 64 * 1024;
     private const int MaxWarnings = 20;
+
+    /// <summary>Whether a command has started this program.</summary>
+    internal static bool HasParent => Environment.GetEnvironmentVariable(PipeVariable) is { Length: > 0 };
+
+    /// <summary>Whether the program is to exit instead of waiting.</summary>
+    internal static bool IsDetached => Environment.GetEnvironmentVariable(ModeVariable) == DetachMode;
 
     /// <summary>Whether the campaign is only checked, by a command that uses no agent.</summary>
     internal static bool IsPlanWithoutAgent => Environment.GetEnvironmentVariable(ModeVariable) == PlanMode
@@ -67,7 +76,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>In detach mode, exits instead of waiting for a campaign.</summary>
     internal static void ExitIfDetached()
     {
-        if (Environment.GetEnvironmentVariable(ModeVariable) == DetachMode)
+        if (IsDetached)
         {
             Environment.Exit(ExitCode.Done);
         }
@@ -127,7 +136,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         Resumes = frozen.Resumes,
         ReadsLaunch = true,
         Program = Environment.GetCommandLineArgs()[0],
-        Functions = FunctionsOf(frozen.Graph.Activities.SelectMany(one => one.WithBodies())),
+        Functions = FunctionsOf(frozen.Graph.Activities.SelectMany(one => one.WithBodies())) is var share
+            && share == FunctionShare.None && frozen.Graph.Settings.IsOpen ? FunctionShare.Some : share,
+        Writer = frozen.Writer,
     };
 
     // Joins, generators and no-ops only connect the others.

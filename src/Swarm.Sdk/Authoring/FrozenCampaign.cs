@@ -22,7 +22,7 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     internal bool StepsAreLabels { get; init; }
 
     /// <summary>Whether it has steps or places of results, which a program for release 0.2.0 cannot have.</summary>
-    internal bool IsPipeline => Graph.Activities.SelectMany(activity => activity.WithBodies())
+    internal bool IsPipeline => Graph.Settings.IsOpen || Graph.Activities.SelectMany(one => one.WithBodies())
         .Any(activity => (activity.Step is not null && !StepsAreLabels) || activity.Results.Count > 0);
 
     /// <summary>The activities that <c>--until</c> left out.</summary>
@@ -30,6 +30,9 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
 
     /// <summary>The places of their results, and of those in the bodies of blocks.</summary>
     internal IReadOnlyList<string> PendingPlaces { get; init; } = [];
+
+    /// <summary>The number that stands for this run of the program of an open campaign; else 0.</summary>
+    internal long Writer { get; init; }
 
     /// <summary>How it was started, which is added if the swarm can store that; null for no record.</summary>
     internal LaunchRecord? Launch { get; init; }

@@ -75,6 +75,6 @@ internal static class GeneratedFiles
         }
     }
 
-    private static DirectoryInfo CreatePrivate(string folder) =>
+    internal static DirectoryInfo CreatePrivate(string folder) =>
         OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, OwnerOnly);
 }

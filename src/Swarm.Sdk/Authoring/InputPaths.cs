@@ -15,7 +15,7 @@ internal sealed class InputPaths(IEnumerable<string> real)
     internal static InputPaths Of(FrozenCampaign frozen)
     {
         HashSet<string> real = [];
-        Stack<string> open = new(frozen.Graph.Activities.SelectMany(activity => activity.WithBodies())
+        Stack<string> open = new(frozen.Graph.Latest.SelectMany(activity => activity.WithBodies())
             .SelectMany(activity => activity.Inputs).Select(input => input.Ref).OfType<DataRef.Uri>()
             .Where(uri => uri.Scheme is "file" or "local").Select(uri => FixedPartOf(uri.Rest))
             .Concat(frozen.Files.Select(file => file.FullPath)).Concat(frozen.Sources)

@@ -6,10 +6,17 @@ internal sealed class MetadataDraft
     private readonly Dictionary<string, string> _own = new(StringComparer.Ordinal);
     private readonly List<(string File, string Key, string Value)> _files = [];
 
-    // A missing cell of a sample sheet may arrive as null.
-    internal void Set(string? key, string? value) => _own[key ?? ""] = value ?? "";
+    /// <summary>A number that differs after any change.</summary>
+    internal int Changes { get; private set; }
 
-    internal void Set(string? file, string? key, string? value) => _files.Add((file ?? "", key ?? "", value ?? ""));
+    // A missing cell of a sample sheet may arrive as null.
+    internal void Set(string? key, string? value) => (_own[key ?? ""], Changes) = (value ?? "", Changes + 1);
+
+    internal void Set(string? file, string? key, string? value)
+    {
+        _files.Add((file ?? "", key ?? "", value ?? ""));
+        Changes++;
+    }
 
     /// <summary>Adds it to an activity, and reports each file that is not one of its outputs.</summary>
     internal ActivitySpec ApplyTo(ActivitySpec activity, Action<string, string> addProblem) => activity with

@@ -137,9 +137,7 @@ internal static partial class OutputMentions
     {
         string path = RefPath.Join(input.Name, mention.Path[((DataRef.Output)input.Ref).Path.Length..].TrimStart('/'));
         if (path.Length > 0 || continues
-            || campaign.Scopes.SelectMany(scope => scope.Activities)
-                .FirstOrDefault(other => other.Name == mention.Activity)?.Draft
-                is not { OutputPatterns.Count: 0 } producer)
+            || campaign.Find(mention.Activity)?.Draft is not { OutputPatterns.Count: 0 } producer)
         {
             return path;
         }

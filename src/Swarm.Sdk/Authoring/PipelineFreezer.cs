@@ -1,7 +1,7 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>Converts a campaign's drafts to specs, with the profile and the steps that its command line names.</summary>
-internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> problems)
+internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> problems, OpenDraft? open = null)
 {
     private readonly LinkedFolders _folders = new();
 
@@ -28,7 +28,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         campaign.Parameters?.RequireComplete();
         PipelineOptions options = OptionsFor();
         problems.AddRange(options.Problems);
-        if (campaign.Parameters is null && !options.Values.Keys.All(ParameterDraft.IsExtension))
+        if (campaign.Parameters is null && open?.Graph is null && !options.Values.Keys.All(ParameterDraft.IsExtension))
         {
             problems.Add(new CampaignProblem(
                 null, "the campaign declares no parameters", "leave out --params, or add campaign.Parameter(...)"));
@@ -36,12 +36,16 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
 
         if (options.Profile.Count > 0)
         {
-            new ProfileBinder(problems, Warnings).Apply(options.Profile, campaign);
+            new ProfileBinder(problems, Warnings) { Matched = open?.Matched }.Apply(options.Profile, campaign);
         }
 
         ImpliesResume = options.Rerun.Count > 0;
-        ActivitySpec[] all = new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems, Warnings));
-        ActivitySpec[] activities = new StepSelection(problems, Warnings).Apply(all, options.Until, options.Rerun);
+        ActivitySpec[] all =
+            new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems, Warnings, open));
+        Warnings.AddRange(open?.Warnings ?? []);
+        StepSelection selection = new(problems, Warnings);
+        ActivitySpec[] activities = open is null ? selection.Apply(all, options.Until, options.Rerun)
+            : selection.ApplyToPart(all, options.Until, options.Rerun, open.Matched);
         LeftOut = options.Until.Count == 0 ? []
             : [.. all.Select(one => one.Name).Except(activities.Select(one => one.Name))];
         HashSet<string> leftOut = [.. LeftOut];
@@ -57,7 +61,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
     private PipelineOptions OptionsFor()
     {
         PipelineOptions options = campaign.Launch.Pipeline;
-        if (options.Given.Count == 0 || options.AreBeforeFile || campaign.Parameters is not null
+        if (options.Given.Count == 0 || options.AreBeforeFile || campaign.Parameters is not null || open is not null
             || ProfileBinder.WithBodies(campaign).Any(activity => activity.Draft.Step is not null))
         {
             return options;

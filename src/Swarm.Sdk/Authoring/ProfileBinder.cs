@@ -13,6 +13,12 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
 
     private readonly SortedSet<string> _kept = new(StringComparer.Ordinal);
 
+    /// <summary>Receives the patterns that match, if later steps may still match the others; else null.</summary>
+    internal HashSet<string>? Matched { get; init; }
+
+    internal static string MatchesNothing(StepProfile entry) =>
+        $"the profile's entry '{Printable.Of(entry.Pattern, 60)}' matches no step or activity that runs a program";
+
     internal void Apply(IReadOnlyList<StepProfile> profile, Campaign campaign)
     {
         Activity[] all = [.. WithBodies(campaign).Where(one => !s_withoutProgram.Contains(one.Draft.Plugin))];
@@ -25,7 +31,11 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
                 Activity[] matching = [.. steps.Where(step => Matches(entry, step.Key)).SelectMany(step => step)];
                 matching = matching.Length > 0 ? matching : [.. all.Where(one => Matches(entry, one.Name))];
                 Array.ForEach(matching, activity => Apply(entry, activity, StepOf(activity)));
-                if (matching.Length == 0)
+                if (matching.Length > 0)
+                {
+                    Matched?.Add(entry.Pattern);
+                }
+                else if (Matched is null)
                 {
                     ReportUnused(entry, steps.Select(step => step.Key).Except(profile.Select(other => other.Pattern)));
                 }
@@ -37,8 +47,8 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
                 + "plugin of its own; write its command with Bash to run it as a batch job"));
     }
 
-    /// <summary>The activities of a campaign, and those of its blocks at any level.</summary>
-    internal static IEnumerable<Activity> WithBodies(Campaign scope) => scope.Activities.SelectMany(
+    /// <summary>The unsent activities of a campaign, and those of its blocks at any level.</summary>
+    internal static IEnumerable<Activity> WithBodies(Campaign scope) => scope.Unsent.SelectMany(
         activity => activity.Draft.Block is not { } block
             ? [activity]
             : new[] { block.Body, block.Otherwise }.OfType<BodyDraft>().SelectMany(body => WithBodies(body.Scope))
@@ -116,8 +126,7 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
     // A parameter may leave out a step, and a sheet a sample. A name that is close to that of another step is a typo.
     private void ReportUnused(StepProfile entry, IEnumerable<string> otherSteps)
     {
-        string what =
-            $"the profile's entry '{Printable.Of(entry.Pattern, 60)}' matches no step or activity that runs a program";
+        string what = MatchesNothing(entry);
         if (EditDistance.Nearest(entry.Pattern, otherSteps) is { } meant
             && !entry.Pattern.StartsWith($"{meant}-", StringComparison.Ordinal))
         {

@@ -9,7 +9,7 @@ internal static class ResultPlaces
     internal static IEnumerable<CampaignProblem> Nested(CampaignGraph graph)
     {
         (string Activity, string Path)[] places =
-            graph.Activities.Any(one => one.Results.Count > 0) ? [.. PlacesOf(graph)] : [];
+            graph.Latest.Any(one => one.Results.Count > 0) ? [.. PlacesOf(graph)] : [];
         ILookup<string, string> owners = places.ToLookup(place => place.Path, place => place.Activity);
         return
             from inner in places
@@ -28,7 +28,7 @@ internal static class ResultPlaces
     internal static IEnumerable<CampaignProblem> OnInputs(FrozenCampaign frozen, string folder)
     {
         Lazy<InputPaths> inputs = new(() => InputPaths.Of(frozen));
-        IEnumerable<(string Activity, string Path)> inBodies = frozen.Graph.Activities
+        IEnumerable<(string Activity, string Path)> inBodies = frozen.Graph.Latest
             .SelectMany(activity => activity.WithBodies().Skip(1))
             .SelectMany(one => PlacesOf(one, new ResultLayout(one.Results, [""])));
         return PlacesOf(frozen.Graph).Concat(inBodies)
@@ -47,7 +47,7 @@ internal static class ResultPlaces
     internal static IEnumerable<CampaignProblem> InInputFolder(CampaignGraph graph, string folder)
     {
         HashSet<string> above = [.. RefPath.WithFolders(RealPaths.Of(folder))];
-        return graph.Activities.SelectMany(activity => activity.WithBodies())
+        return graph.Latest.SelectMany(activity => activity.WithBodies())
             .SelectMany(activity => activity.Inputs, (activity, input) => (activity.Name, Path: input.Ref switch
             {
                 DataRef.Uri { Scheme: "file" or "local" } uri => uri.Rest,
@@ -63,7 +63,8 @@ internal static class ResultPlaces
     }
 
     private static IEnumerable<(string Activity, string Path)> PlacesOf(CampaignGraph graph) =>
-        graph.Activities.Index().Where(one => one.Item is { IsIntermediate: false, Outputs.Count: > 0 })
+        graph.Settings.IsOpen ? graph.Latest.SelectMany(one => PlacesOf(one, new ResultLayout(one.Results, [""])))
+        : graph.Activities.Index().Where(one => one.Item is { IsIntermediate: false, Outputs.Count: > 0 })
             .SelectMany(one => PlacesOf(one.Item, ResultLayout.Of(graph, one.Index, hasEnded: true)));
 
     private static IEnumerable<(string Activity, string Path)> PlacesOf(ActivitySpec activity, ResultLayout layout) =>

@@ -23,6 +23,24 @@ internal sealed class StepSelection(List<CampaignProblem> problems, List<string>
         return [.. activities.Select(activity => Force(activity, rerun, all: false))];
     }
 
+    /// <summary>The same for a part of an open campaign, whose later steps are not known.</summary>
+    /// <param name="activities">The part.</param>
+    /// <param name="until">The names of <c>--until</c>.</param>
+    /// <param name="rerun">The names of <c>--rerun</c>.</param>
+    /// <param name="matched">Receives those that name a step of this part.</param>
+    internal ActivitySpec[] ApplyToPart(
+        ActivitySpec[] activities, IReadOnlyList<string> until, IReadOnlyList<string> rerun, HashSet<string> matched)
+    {
+        if (until.Count > 0)
+        {
+            problems.Add(new CampaignProblem(
+                null, "--until cannot leave out steps that the program awaits", "end its loop by a parameter"));
+        }
+
+        matched.UnionWith(rerun.Where(step => activities.Any(one => Contains(one, [step]))));
+        return rerun.Count == 0 ? activities : [.. activities.Select(activity => Force(activity, rerun, all: false))];
+    }
+
     private static bool Is(ActivitySpec activity, IReadOnlyList<string> names) =>
         names.Contains(activity.Name) || (activity.Step is { } step && names.Contains(step));
 

@@ -25,6 +25,7 @@ internal static class UnhandledExceptionReporter
 
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs args)
     {
+        Steering.ProgramExit.CloseAll(args.ExceptionObject as Exception);
         if (Environment.GetEnvironmentVariable(DebugVariable) != "1" && CauseOf(args.ExceptionObject) is { } error)
         {
             Console.Error.WriteLine(error.Message);

@@ -34,4 +34,7 @@ public sealed record CampaignSummary(
 
     /// <summary>Whether it is protected from deletion.</summary>
     public bool IsPinned { get; init; }
+
+    /// <summary>The state of the program that adds its steps. A list omits it for an archived campaign.</summary>
+    public ProgramState Program { get; init; }
 }

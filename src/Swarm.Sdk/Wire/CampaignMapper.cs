@@ -16,6 +16,7 @@ internal static class CampaignMapper
         ResumedFrom = wire.ResumedFrom,
         Remote = wire.Remote,
         IsPinned = wire.Pinned,
+        Program = (Model.ProgramState)wire.Program,
     };
 
     internal static CampaignReport Of(ShowCampaignReply wire) => new(

@@ -80,6 +80,27 @@ internal sealed record DispatchRecord
         StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",
     });
 
+    /// <summary>Adds the inputs of a further part of an open campaign, if it has any of this machine.</summary>
+    internal static void Extend(FrozenCampaign part)
+    {
+        if (part.Projects.Count > 0 || part.Files.Any(file => !GeneratedFiles.Is(file.Carried.Path))
+            || part.Graph.Latest.SelectMany(one => one.WithBodies()).SelectMany(one => one.Inputs)
+                .Any(input => input.Ref is DataRef.Uri { Scheme: "file" or "local" }))
+        {
+            DispatchRecord before = Read(part.Graph.Id.Text);
+            string[] added = [.. InputPaths.Of(part).All.Except(before.Inputs)];
+            if (added.Length + part.Projects.Count > 0)
+            {
+                Write(part.Graph.Id.Text, () => before with
+                {
+                    Inputs = [.. before.Inputs, .. added],
+                    IsPipeline = true,
+                    Projects = before.Projects.UnionBy(part.Projects, one => one.Key).ToDictionary(),
+                });
+            }
+        }
+    }
+
     private static void Write(string campaign, Func<DispatchRecord> make)
     {
         try

@@ -17,12 +17,15 @@ internal sealed class FileUploader(FailoverConnection link)
     private const long MaxAbandonedBytes = 64 << 20;
 
     /// <summary>After a failover all files are offered again, because the first agent may have the only copy.</summary>
-    internal Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken) => frozen.Files.Count == 0
-        ? Task.CompletedTask
-        : link.WithFailoverAsync(
+    internal Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken) =>
+        PutFilesAsync(frozen.Files, frozen.Graph.Id, cancellationToken);
+
+    /// <summary>The same for the files of an append.</summary>
+    internal Task PutFilesAsync(IReadOnlyList<LocalFile> files, CampaignId id, CancellationToken cancellationToken) =>
+        files.Count == 0 ? Task.CompletedTask : link.WithFailoverAsync(
             async agent =>
             {
-                await PutFilesAsync(agent, frozen, cancellationToken).ConfigureAwait(false);
+                await PutFilesAsync(agent, files, id, cancellationToken).ConfigureAwait(false);
                 return agent;
             },
             cancellationToken);
@@ -53,16 +56,17 @@ internal sealed class FileUploader(FailoverConnection link)
         }
     }
 
-    private async Task PutFilesAsync(int agent, FrozenCampaign frozen, CancellationToken cancellationToken)
+    private async Task PutFilesAsync(
+        int agent, IReadOnlyList<LocalFile> all, CampaignId id, CancellationToken cancellationToken)
     {
-        LocalFile[] files = [.. frozen.Files.DistinctBy(file => file.Carried.Digest)];
+        LocalFile[] files = [.. all.DistinctBy(file => file.Carried.Digest)];
         UploadProgress? progress = LaunchRequest.OfProcess.ShowsProgress
             ? new(files.Sum(file => file.Carried.SizeBytes), Console.Error) : null;
         foreach (IGrouping<int, LocalFile> alike in files.GroupBy(ConcurrencyFor))
         {
             ParallelOptions bound = new() { MaxDegreeOfParallelism = alike.Key, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(
-                alike, bound, (file, token) => PutFileAsync(agent, file, frozen.Graph.Id.Text, progress, token))
+                alike, bound, (file, token) => PutFileAsync(agent, file, id.Text, progress, token))
                 .ConfigureAwait(false);
         }
     }

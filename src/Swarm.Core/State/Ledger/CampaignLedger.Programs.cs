@@ -36,7 +36,9 @@ internal sealed partial class CampaignLedger
         }
 
         // Before they can start, so that a step which is canceled at once never does.
-        Withdraw(campaign, IndexesOf(campaign, append.Canceled), "its program has canceled it", applied);
+        IEnumerable<int> unwanted =
+            IndexesOf(campaign, append.Canceled).SelectMany(one => WithGenerated(campaign, one));
+        Withdraw(campaign, unwanted, "its program has canceled it", applied);
         for (int added = first; added < campaign.Activities.Length; added++)
         {
             if (campaign.Activities[added].State == ActivityState.Created)
@@ -93,19 +95,33 @@ internal sealed partial class CampaignLedger
         .Select(name => campaign.Graph.TryFind(name, out int index) ? index : -1)
         .Where(index => index >= 0 && index != campaign.Graph.Program);
 
-    // A step that was skipped shows the program the failure above it.
+    // A step that was skipped shows the program the failure above it. The other calls of a failed map may still run.
     private static void Excuse(CampaignRecord campaign, IEnumerable<int> seen)
     {
-        Stack<int> open = new(seen);
+        Stack<int> open = new(seen.Where(index => campaign.Activities[index].State != ActivityState.Completed));
         while (open.TryPop(out int index))
         {
-            ActivityState state = campaign.Activities[index].State;
-            if (MissingInputs.IsUnsuccessful(state) && campaign.Program!.Excused.Add(index)
-                && state == ActivityState.Skipped)
+            if (campaign.Program!.Excused.Add(index) && campaign.Activities[index].State == ActivityState.Skipped)
             {
-                Array.ForEach(campaign.Graph.Parents(index).ToArray(), open.Push);
+                Array.ForEach(
+                    Array.FindAll(
+                        campaign.Graph.Parents(index).ToArray(),
+                        parent => MissingInputs.IsUnsuccessful(campaign.Activities[parent].State)),
+                    open.Push);
             }
         }
+    }
+
+    private static List<int> WithGenerated(CampaignRecord campaign, int index)
+    {
+        (CampaignGraph graph, List<int> all) = (campaign.Graph, [index]);
+        for (int i = 0; i < all.Count; i++)
+        {
+            string name = graph.Activities[all[i]].Name;
+            all.AddRange(graph.Children(all[i]).ToArray().Where(child => graph.Activities[child].GeneratedBy == name));
+        }
+
+        return all;
     }
 
     // An operator may stop another user's work, but not add to it in that user's name.

@@ -727,7 +727,7 @@ internal sealed partial class CampaignLedger
                 ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros, _protocol) : "";
             string message = FailureMessage.AfterCause(failed.Message, next);
             ChangeReason reason = ChangeReason.Of(failed) with { Message = message, Figures = failed.Figures };
-            RecordChange(campaign, index, ActivityState.Failed, applied, reason);
+            RecordChange(campaign, index, ActivityState.Failed, applied, reason, isRetried: true);
             campaign.AdvanceAttempt(index);
             campaign.Set(index, ActivityState.Created);
             AwaitParents(campaign, index, applied);
@@ -923,7 +923,7 @@ internal sealed partial class CampaignLedger
             program.Failures[index] = reason.Message;
         }
         else if (campaign.RootCause < 0 && campaign.RootCauseMessage.Length == 0
-            && campaign.Graph.Activities[index].Hook is null)
+            && campaign.Graph.Activities[index].Hook is null && campaign.Program?.Excused.Contains(index) != true)
         {
             campaign.RootCause = index;
             campaign.RootCauseMessage = reason.Message;
@@ -1117,8 +1117,17 @@ internal sealed partial class CampaignLedger
 
     /// <summary>Numbers a change and adds it to the result.</summary>
     internal void RecordChange(
-        CampaignRecord campaign, int index, ActivityState state, ApplyResult applied, ChangeReason reason)
+        CampaignRecord campaign,
+        int index,
+        ActivityState state,
+        ApplyResult applied,
+        ChangeReason reason,
+        bool isRetried = false)
     {
+        // The program must be able to tell the end of a step from that of an attempt, whatever its agent has reported.
+        isRetried &= campaign.Program is not null;
+        reason = reason.Facts.IsRetried == isRetried ? reason
+            : reason with { Facts = reason.Facts with { IsRetried = isRetried, IsRead = false } };
         TrackOutage(campaign, index, state);
         campaign.LastChange++;
         Attempt attempt = index < 0 ? default : campaign.Activities[index].Attempt;

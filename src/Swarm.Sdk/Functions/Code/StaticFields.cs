@@ -18,6 +18,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
     private readonly Dictionary<CodeReach, (FieldInfo Field, string? Digest)[]> _checked = [];
     private readonly Dictionary<FieldInfo, (string Here, string Fresh)?> _states = [];
     private readonly HashSet<FieldInfo> _reported = [];
+    private readonly HashSet<CodeReach> _current = [];
 
     internal static string NameOf(FieldInfo field) =>
         $"the static field '{StaticSetting.NameOf(field)}'";
@@ -25,6 +26,13 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
     /// <summary>The type, name and digest of each field that a call uses.</summary>
     internal JsonArray Describe(CodeReach reach, Func<Type, string> nameOf)
     {
+        if (_current.Add(reach) && reach.Statics.Concat(reach.HiddenStatics).Any(
+            field => _states.GetValueOrDefault(field) is var (here, _) && here != StateDigest.Of(field)))
+        {
+            _checked.Clear();
+            _states.Clear();
+        }
+
         if (!_checked.TryGetValue(reach, out (FieldInfo Field, string? Digest)[]? all))
         {
             _checked[reach] = all = Array.ConvertAll(reach.Statics, field => (field, Check(field, reach)));
@@ -37,6 +45,9 @@ internal sealed class StaticFields(List<CampaignProblem> problems, List<string> 
                 .Select(one => new JsonArray(nameOf(one.Field.DeclaringType!), one.Field.Name, one.Digest)),
         ];
     }
+
+    /// <summary>Makes it look at the fields again, which the program may have changed.</summary>
+    internal void Doubt() => _current.Clear();
 
     // The digest that the field has where the call starts; null if that is not known.
     private string? Check(FieldInfo field, CodeReach reach)

@@ -28,16 +28,30 @@ internal sealed class CallExpander
     /// <summary>
     /// Leaves out the joins of maps that nothing waits for. A join would fetch all results to one agent.
     /// </summary>
-    internal static ActivitySpec[] WithoutUnusedJoins(Campaign campaign, ActivitySpec[] all)
+    /// <param name="campaign">The campaign.</param>
+    /// <param name="all">The activities of its unsent steps.</param>
+    /// <param name="spare">The joins that were left out before. It brings those back that are needed now.</param>
+    internal static ActivitySpec[] WithoutUnusedJoins(
+        Campaign campaign, ActivitySpec[] all, Dictionary<string, ActivitySpec> spare)
     {
         HashSet<string> unused =
         [
-            .. campaign.Activities.Where(one => one.Draft.Call is { Mode: CallMode.Map, IsReadFromJoin: false })
+            .. campaign.Unsent.Where(one => one.Draft.Call is { Mode: CallMode.Map, IsReadFromJoin: false })
                 .Select(one => one.Name),
         ];
-        unused.ExceptWith(unused.Count == 0 ? [] : all.SelectMany(spec => spec.Dependencies()));
-        return unused.Count == 0 ? all
-            : [.. all.Where(spec => spec.Plugin != Expansion.Plugin || !unused.Contains(spec.Name))];
+        if (unused.Count + spare.Count == 0)
+        {
+            return all;
+        }
+
+        HashSet<string> needed = [.. all.SelectMany(spec => spec.Dependencies())];
+        ILookup<bool, ActivitySpec> isSpare = all.ToLookup(
+            spec => spec.Plugin == Expansion.Plugin && unused.Contains(spec.Name) && !needed.Contains(spec.Name));
+        ActivitySpec[] late =
+            [.. needed.Where(spare.ContainsKey).Order(StringComparer.Ordinal).Select(one => spare[one])];
+        Array.ForEach(late, join => spare.Remove(join.Name));
+        Array.ForEach([.. isSpare[true]], join => spare[join.Name] = join);
+        return [.. late, .. isSpare[false]];
     }
 
     private Activity[] Expand()
@@ -66,7 +80,7 @@ internal sealed class CallExpander
     private IEnumerable<(string What, string Remedy)> FindUnfitSettings()
     {
         if (_call.Mode != CallMode.Call
-            && (_whole.Draft.Hook is not null || Scope.Activities.Any(one => one.Draft.Hook?.Target == _whole.Name)))
+            && (_whole.Draft.Hook is not null || Scope.Unsent.Any(one => one.Draft.Hook?.Target == _whole.Name)))
         {
             yield return ("a map or a reduction cannot be or have a hook", "use a Call, or a hook of the campaign");
         }

@@ -21,6 +21,9 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 
     private LocalZone? _zone;
 
+    /// <summary>Begins a further part of an open campaign, whose program has run on since the last.</summary>
+    internal void BeginPart() => _statics.Doubt();
+
     /// <param name="activity">The activity.</param>
     /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
     /// <param name="function">What those fields refer to.</param>

@@ -23,11 +23,13 @@ internal static class MapWidth
     /// <param name="campaign">The campaign.</param>
     /// <param name="given">The client of the dispatch; null for the default.</param>
     /// <param name="cancellationToken">Stops asking.</param>
+    /// <param name="open">Its id if it is an open campaign; else null.</param>
     internal static async Task<int> ChooseAsync(
-        Campaign campaign, SwarmClient? given, CancellationToken cancellationToken)
+        Campaign campaign, SwarmClient? given, CancellationToken cancellationToken, CampaignId? open = null)
     {
-        if ((given is null && CampaignNotice.IsPlanWithoutAgent) || !ProfileBinder.WithBodies(campaign).Any(
-            one => one.Draft.Call is { Mode: CallMode.Map, Items: null or { Count: > Batches.MaxActivities } }))
+        // An open campaign may get a large map later.
+        if ((given is null && CampaignNotice.IsPlanWithoutAgent) || (open is null && !ProfileBinder.WithBodies(campaign)
+            .Any(one => one.Draft.Call is { Mode: CallMode.Map, Items: null or { Count: > Batches.MaxActivities } })))
         {
             return Batches.MaxActivities;
         }
@@ -36,7 +38,9 @@ internal static class MapWidth
         {
             using SwarmClient? own = given is null ? SwarmClient.Connect(AgentLocator.Default.Locate(null)) : null;
             SwarmClient client = given ?? own!;
-            return For(await FindEarlierAsync(campaign, client, cancellationToken).ConfigureAwait(false) is { } earlier
+            string? id = CampaignFreezer.FixedIdOf(campaign) is { } text ? open?.Text ?? text : null;
+            return For(await FindEarlierAsync(campaign, id, client, cancellationToken).ConfigureAwait(false)
+                is { } earlier
                 ? await SwarmSize.ReadRecordedAsync(earlier.Id, Key, client, cancellationToken).ConfigureAwait(false)
                 : await SwarmSize.CountCoresAsync(client, cancellationToken).ConfigureAwait(false));
         }
@@ -48,9 +52,8 @@ internal static class MapWidth
     }
 
     private static async Task<Views.CampaignSummary?> FindEarlierAsync(
-        Campaign campaign, SwarmClient client, CancellationToken cancellationToken)
+        Campaign campaign, string? id, SwarmClient client, CancellationToken cancellationToken)
     {
-        string? id = CampaignFreezer.FixedIdOf(campaign);
         string? resumes = CampaignFreezer.IsFresh ? null : CampaignResume.Requested ?? campaign.Resumes
             ?? (campaign.Launch.Pipeline.Rerun.Count > 0 ? CampaignResume.Last : null);
         return resumes is not null

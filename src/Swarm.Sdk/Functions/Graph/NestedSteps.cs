@@ -14,7 +14,7 @@ internal static class NestedSteps
 {
     private const string Reason = "a function cannot add steps or dispatch a campaign, but this one does";
     private const string Remedy = "call the other function directly, or return a list and Map over its future; or "
-        + "await the result in your program, and dispatch another campaign there";
+        + "await the result in your program, and add the next steps there";
 
     private static readonly ConcurrentDictionary<MethodInfo, bool> s_known = [];
 

@@ -1,29 +1,68 @@
+using Swarm.Sdk.Views;
+
 namespace Swarm.Sdk.Functions.Results;
 
 /// <summary>Follows a campaign's events once, for all futures that are awaited.</summary>
 internal sealed class ActivityEnds
 {
+    // An open campaign may not end before its program has this answer.
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<string, TaskCompletionSource> _ends = new(StringComparer.Ordinal);
+    private readonly CampaignRun _run;
     private readonly Task _following;
 
-    internal ActivityEnds(CampaignRun run) => _following = FollowAsync(run);
+    internal ActivityEnds(CampaignRun run) => (_run, _following) = (run, FollowAsync(run));
 
-    /// <summary>Waits until an activity has had a final state, or the campaign has ended.</summary>
-    /// <returns>Whether that state was <see cref="ActivityState.Completed"/>.</returns>
-    /// <exception cref="SwarmException">No agent is reachable.</exception>
-    internal async Task<bool> WaitAsync(string activity, CancellationToken cancellationToken)
+    /// <summary>Waits until an activity has completed.</summary>
+    /// <exception cref="SwarmException">It has not and will not, or no agent is reachable.</exception>
+    internal async Task RequireAsync(string activity, bool isForValue, CancellationToken cancellationToken)
     {
         Task end = EndOf(activity).Task;
         await Task.WhenAny(end, _following).WaitAsync(cancellationToken).ConfigureAwait(false);
-        return end.IsCompleted ? end.IsCompletedSuccessfully
-            : await WaitForCampaignAsync(cancellationToken).ConfigureAwait(false);
+        if (!end.IsCompletedSuccessfully)
+        {
+            await (end.IsCompleted ? Task.CompletedTask : _following).ConfigureAwait(false);
+            await RequireCompletedAsync(activity, isForValue, cancellationToken).ConfigureAwait(false);
+        }
     }
 
-    /// <summary>Waits for the campaign's end, and returns false.</summary>
-    internal async Task<bool> WaitForCampaignAsync(CancellationToken cancellationToken)
+    /// <summary>The same by its state now, since a failure in the events may have been retried.</summary>
+    internal async Task RequireCompletedAsync(string activity, bool isForValue, CancellationToken cancellationToken)
     {
-        await _following.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return false;
+        while (true)
+        {
+            List<ActivitySummary> all = await _run.Client.ListActivitiesAsync(_run.Id, null, cancellationToken)
+                .ToListAsync(cancellationToken).ConfigureAwait(false);
+            switch (all.Find(one => one.Name == activity))
+            {
+                case null:
+                    throw Campaign.AddedTooLate(activity);
+                case { State: ActivityState.Completed }:
+                    return;
+                case { } ended when ended.State.IsFinal():
+                    ActivitySummary cause = CauseOf(ended, all.ToDictionary(one => one.Index));
+                    throw StepException.Of(
+                        activity, (cause.Name, cause.State, cause.Code, cause.Message, cause.Facts), isForValue);
+                default:
+                    await Task.WhenAny(_following, Task.Delay(s_pause, _run.Client.Connection.Time, cancellationToken))
+                        .Unwrap().ConfigureAwait(false);
+                    await (_following.IsCompleted ? _run.Completion.WaitAsync(cancellationToken) : Task.CompletedTask)
+                        .ConfigureAwait(false);
+                    break;
+            }
+        }
+    }
+
+    private static ActivitySummary CauseOf(ActivitySummary ended, Dictionary<int, ActivitySummary> all)
+    {
+        while (ended.State == ActivityState.Skipped && ended.Parents.Select(index => all[index])
+            .Where(parent => parent.State > ActivityState.Completed).MinBy(parent => parent.State) is { } earlier)
+        {
+            ended = earlier;
+        }
+
+        return ended;
     }
 
     private TaskCompletionSource EndOf(string activity)

@@ -1,69 +1,65 @@
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Values;
-using Swarm.Sdk.Views;
+using Swarm.Sdk.Steering;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Functions.Results;
 
 /// <summary>Waits for a future in the campaign's program, and downloads its value.</summary>
-internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachments, string[] activities)
+internal sealed class FutureReader(
+    CampaignRun run, OpenCampaign? open, Type type, bool hasAttachments, string[] activities)
 {
     private const int MaxFetches = 8;
 
-    internal static async Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken)
+    internal static Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken) => StepReader.WaitAsync(
+        future.Activity, open => ReadAsync<T>(future, open, cancellationToken), cancellationToken, isForValue: true);
+
+    private static async Task<T> ReadAsync<T>(Future future, OpenCampaign? open, CancellationToken cancellationToken)
     {
         (Activity activity, CallDraft call) = (future.Activity, future.Call);
-        if (activity.Campaign.LatestRun is not { } run)
-        {
-            throw new SwarmException(
-                ErrorCode.CampaignInvalid,
-                $"'{Printable.Of(activity.Name, 60)}' cannot be awaited. " + (activity.Campaign.Parent is null
-                    ? "Call 'await campaign.DispatchAsync()' first, or pass the future itself to the next step."
-                    : "It is in the body of a block; read the block's output in a function."));
-        }
-
-        bool isJoin = call.IsReadFromJoin;
-        string[] names = call.Mode == CallMode.Map && !isJoin
-            ? [.. Batches.Of(activity.Draft).Select(batch => batch.Name)] : [activity.Name];
-        FutureReader reader = new(run, typeof(T), call.HasAttachments, names);
+        string[] names = StepReader.ActivitiesOf(activity);
+        FutureReader reader = new(activity.Campaign.LatestRun!, open, typeof(T), call.HasAttachments, names);
         object?[][] values = new object?[names.Length][];
-        await Parallel.ForAsync(
+
+        // An open campaign stops at a result that cannot be read, which a wait that was given up must not cause.
+        cancellationToken = open is null ? cancellationToken : default;
+        await (names.Length == 1 ? ReadOneAsync(0, cancellationToken).AsTask() : Parallel.ForAsync(
             0,
             names.Length,
             new ParallelOptions { MaxDegreeOfParallelism = MaxFetches, CancellationToken = cancellationToken },
-            async (i, token) => values[i] = await reader.ReadAsync(names[i], isJoin, token).ConfigureAwait(false))
-            .ConfigureAwait(false);
+            ReadOneAsync)).ConfigureAwait(false);
         return (T)(call.Mode != CallMode.Map ? values[0][0]
             : Source.ArrayOf(values.SelectMany(lists => lists).SelectMany(Source.Cast), call.ResultType))!;
+
+        async ValueTask ReadOneAsync(int i, CancellationToken token) =>
+            values[i] = await reader.ReadAsync(names[i], call.IsReadFromJoin, token).ConfigureAwait(false);
     }
 
     private async Task<object?[]> ReadAsync(string activity, bool isJoin, CancellationToken cancellationToken)
     {
-        if (!await run.Ends.WaitAsync(activity, cancellationToken).ConfigureAwait(false))
-        {
-            await RequireCompletedAsync(activity, cancellationToken).ConfigureAwait(false);
-        }
-
-        if (run.Values.Take(activity) is { IsEmpty: false } logged)
+        if ((open is null ? run.Values.Take(activity) : open.Ends.Of(activity)!.Value) is { IsEmpty: false } logged)
         {
             using MemoryStream json = new(logged.ToArray());
             return [new ValueReader("").Read(json, type)];
         }
 
         // A map without survivors has no file to locate, which must not count as a lost value.
-        if (isJoin && (await run[activity].ShowAsync(cancellationToken).ConfigureAwait(false)).HasNoOutputs)
+        if (open is null && isJoin
+            && (await run[activity].ShowAsync(cancellationToken).ConfigureAwait(false)).HasNoOutputs)
         {
             return [];
         }
 
         try
         {
+            StepReader files = new(run, open, new(activity, isJoin || hasAttachments ? "" : ValueFiles.Value));
+            OutputFile[]? seen = open is null ? null : await files.FindAsync(true, activities).ConfigureAwait(false);
             return await run.Holders.FetchAsync(
                 activity,
-                activities,
-                () => FetchAsync(activity, isJoin, cancellationToken),
-                () => RequireCompletedAsync(activity, cancellationToken),
+                seen is null ? activities : [],
+                () => FetchAsync(activity, isJoin, files, seen, cancellationToken),
+                () => run.Ends.RequireCompletedAsync(activity, isForValue: true, cancellationToken),
                 cancellationToken).ConfigureAwait(false);
         }
         catch (IOException refused)
@@ -78,28 +74,33 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
     }
 
     // A program may await thousands of futures at once.
-    private async Task<object?[]> FetchAsync(string activity, bool isJoin, CancellationToken cancellationToken)
+    private async Task<object?[]> FetchAsync(
+        string activity, bool isJoin, StepReader reader, OutputFile[]? seen, CancellationToken cancellationToken)
     {
         DataHandle output = run[activity].Output;
         object?[] values = [];
         await run.Client.Connection.Fetches.RunAsync(
             FetchSlots.MediumBytes,
-            async () => values = isJoin || hasAttachments
-                ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
+            async () => values = isJoin || hasAttachments || seen is not null
+                ? await DownloadAsync(
+                    seen ?? (await output.LocateAsync(cancellationToken).ConfigureAwait(false)).Files,
+                    isJoin,
+                    reader,
+                    cancellationToken).ConfigureAwait(false)
                 : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
                     .ConfigureAwait(false)],
             cancellationToken).ConfigureAwait(false);
-        await run.Values.ConfirmAsync(activity, cancellationToken).ConfigureAwait(false);
+        await (open is null ? run.Values.ConfirmAsync(activity, cancellationToken) : Task.CompletedTask)
+            .ConfigureAwait(false);
         return values;
     }
 
-    private async Task<object?[]> ListAndDownloadAsync(
-        DataHandle output, bool isJoin, CancellationToken cancellationToken)
+    private async Task<object?[]> DownloadAsync(
+        IReadOnlyList<OutputFile> files, bool isJoin, StepReader reader, CancellationToken cancellationToken)
     {
-        DataPlaces places = await output.LocateAsync(cancellationToken).ConfigureAwait(false);
-        ILookup<string, OutputFile> parts = places.Files.ToLookup(file => isJoin ? $"{file.Path.Split('/')[0]}/" : "");
-        string folder = places.Files.Any(file => file.Path.Contains(ValueFiles.Attachments, StringComparison.Ordinal))
-            ? Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName()) : "";
+        ILookup<string, OutputFile> parts = files.ToLookup(file => isJoin ? $"{file.Path.Split('/')[0]}/" : "");
+        string folder = files.Any(file => file.Path.Contains(ValueFiles.Attachments, StringComparison.Ordinal))
+            ? reader.Folder : "";
         List<object?> values = [];
         try
         {
@@ -150,50 +151,5 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
         await run.Client.FetchAsync(reference, expected, json, cancellationToken).ConfigureAwait(false);
         json.Position = 0;
         return reader.Read(json, type);
-    }
-
-    // The failure in the events may have been retried since, if the campaign was dispatched with an id before.
-    private async Task RequireCompletedAsync(string activity, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            List<ActivitySummary> all = await run.Client.ListActivitiesAsync(run.Id, null, cancellationToken)
-                .ToListAsync(cancellationToken).ConfigureAwait(false);
-            switch (all.Find(one => one.Name == activity))
-            {
-                case null:
-                    throw new SwarmException(
-                        ErrorCode.UnknownActivity,
-                        $"'{Printable.Of(activity, 60)}' has no value, because it is not in the dispatched campaign. "
-                        + "Add it before DispatchAsync(), and do not leave it out with --until.");
-                case { State: ActivityState.Completed }:
-                    return;
-                case { } ended when ended.State.IsFinal():
-                    throw FailureOf(ended, all.ToDictionary(one => one.Index));
-                default:
-                    await run.Ends.WaitForCampaignAsync(cancellationToken).ConfigureAwait(false);
-                    await run.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
-                    break;
-            }
-        }
-    }
-
-    private static FunctionException FailureOf(ActivitySummary awaited, Dictionary<int, ActivitySummary> all)
-    {
-        ActivitySummary cause = awaited;
-        while (cause.State == ActivityState.Skipped && cause.Parents.Select(index => all[index])
-            .Where(parent => parent.State > ActivityState.Completed).MinBy(parent => parent.State) is { } earlier)
-        {
-            cause = earlier;
-        }
-
-        string reason = MessageLayout.Headline(cause.Message);
-        string subject = cause == awaited ? "" : $"'{Printable.Of(awaited.Name, 60)}' did not run, because ";
-        string verb = cause.State == ActivityState.Failed ? "failed" : $"was {cause.State}".ToLowerInvariant();
-        return new FunctionException(
-            cause.State == ActivityState.Failed ? cause.Code : ErrorCode.Canceled,
-            $"{subject}'{Printable.Of(cause.Name, 60)}' {verb}{(reason.Length > 0 ? ": " : ".")}{reason}",
-            cause.Name,
-            cause.Facts);
     }
 }

@@ -1,0 +1,219 @@
+using System.Runtime.ExceptionServices;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Wire;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>A campaign from its program's first await to its end (docs/design/steering.md).</summary>
+/// <remarks>
+/// After anything but the failure of a step, all further waits fail and the campaign stays open. The program must not
+/// decide by what a replay would not show it.
+/// </remarks>
+internal sealed class OpenCampaign
+{
+    // Another of its async methods may be busy with something else, and about to add the missing step.
+    private static readonly TimeSpan s_divergenceTime = TimeSpan.FromSeconds(5);
+
+    private readonly Campaign _campaign;
+    private readonly OpenDraft _draft;
+    private readonly Replay _replay;
+    private readonly AppendSender? _sender;
+    private readonly Deliveries _deliveries;
+    private readonly HashSet<string> _warned = [];
+    private readonly List<CarriedFile> _files = [];
+    private readonly List<LocalFile> _uploads = [];
+    private readonly Task _sending;
+    private volatile Exception? _stop;
+
+    /// <param name="campaign">The campaign.</param>
+    /// <param name="opening">What its opening has made and found.</param>
+    internal OpenCampaign(Campaign campaign, Opening opening)
+    {
+        (_campaign, _draft, _replay, Run) = (campaign, opening.Draft, opening.Replay, opening.Run);
+        TimeProvider time = Run.Client.Connection.Time;
+        ProgramClient client = new(Run.Client, opening.Last.Campaign);
+        _warned.UnionWith(Run.Warnings);
+        _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
+        _deliveries = new(time, Stop);
+        Ends = new(_deliveries, () => _draft.Graph!);
+        Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
+        _sending = StopOnFailureAsync(_sender?.RunAsync(default) ?? Task.CompletedTask);
+        Background = Task.WhenAll(StopOnFailureAsync(FollowAsync()), StopOnFailureAsync(WatchReplayAsync(time)));
+        ProgramExit.Add(this);
+        if (opening.Repeated is { } first)
+        {
+            Guard(() => Send(first));
+        }
+    }
+
+    internal CampaignRun Run { get; }
+
+    /// <summary>Whether <see cref="CloseAsync"/> has been called.</summary>
+    internal bool IsClosed { get; private set; }
+
+    internal StepEnds Ends { get; }
+
+    internal SeenFiles Seen { get; }
+
+    /// <summary>Ends with the campaign, or when it is stopped.</summary>
+    internal Task Background { get; }
+
+    /// <summary>Sends the steps so far, and waits for some activities.</summary>
+    /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
+    internal Task<T> WaitAsync<T>(Func<Waiter<T>> create, CancellationToken cancellationToken)
+    {
+        Waiter<T> waiter;
+        lock (_campaign.Gate)
+        {
+            SendNewSteps();
+            waiter = create();
+            if (waiter.Activities.FirstOrDefault(name => !_draft.Graph!.TryFind(name, out _)) is { } unknown)
+            {
+                throw new SwarmException(
+                    ErrorCode.UnknownActivity, $"'{Printable.Of(unknown, 60)}' is not a step of this campaign.");
+            }
+        }
+
+        Ends.Add(waiter);
+        waiter.AbandonOn(cancellationToken);
+        return waiter.Task;
+    }
+
+    /// <summary>Sends the steps so far, and cancels the activities of one.</summary>
+    /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
+    internal void Cancel(Activity step)
+    {
+        lock (_campaign.Gate)
+        {
+            SendNewSteps();
+            _sender?.Add([], [], [], Ends.Of(step.Name) is null ? step.Draft.SentAs! : []);
+        }
+    }
+
+    /// <summary>Sends the remaining steps, and lets the campaign end after them.</summary>
+    /// <param name="failure">Why the program has failed; null if it has not.</param>
+    /// <param name="fatal">Its unhandled exception; null for none.</param>
+    /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
+    internal async Task CloseAsync(string? failure, Exception? fatal)
+    {
+        ProgramExit.Remove(this);
+        lock (_campaign.Gate)
+        {
+            if (failure is null)
+            {
+                SendNewSteps();
+                Array.ForEach([.. _draft.UnusedOptions()], Warn);
+            }
+
+            Guard(() => _ = _replay.IsComplete ? 0 : throw _replay.Divergence());
+            IsClosed = true;
+            _sender?.Close(
+                failure is null ? ProgramState.Completed : ProgramState.Failed, failure ?? "", Ends.Handled(fatal));
+        }
+
+        await _sending.ConfigureAwait(false);
+        _deliveries.Dispose();
+        Guard(() => { });
+    }
+
+    private void SendNewSteps() => Guard(() =>
+    {
+        if (_campaign.Unsent.Count == 0)
+        {
+            return;
+        }
+
+        Send(IsClosed ? throw Campaign.AddedTooLate(_campaign.Unsent[0].Name)
+            : _deliveries.WithoutRescue(() => _draft.Freeze(Run.Client)));
+    });
+
+    private void Send(FrozenCampaign frozen)
+    {
+        CampaignGraph graph = frozen.Graph;
+        ActivitySpec[] steps = _replay.FindNew(graph.Latest);
+        Array.ForEach([.. frozen.Warnings], Warn);
+        DispatchRecord.Extend(frozen);
+
+        // A step that is known may now have other generated files, which a later one shares.
+        _files.AddRange(graph.LatestFiles.Where(file => !_replay.Files.ContainsKey(file.Path)));
+        _uploads.AddRange(frozen.Files.Where(file => !_replay.Files.ContainsKey(file.Carried.Path)));
+        _sender?.Add(steps, steps.Length == 0 ? [] : _files, steps.Length == 0 ? [] : _uploads, []);
+        if (steps.Length > 0)
+        {
+            _files.Clear();
+            _uploads.Clear();
+        }
+    }
+
+    private void Guard(Action work)
+    {
+        if (_stop is { } stop)
+        {
+            ExceptionDispatchInfo.Throw(stop);
+        }
+
+        try
+        {
+            work();
+        }
+        catch (SwarmException refusal)
+        {
+            Stop(refusal);
+            throw;
+        }
+    }
+
+    private void Stop(Exception cause)
+    {
+        _stop ??= cause;
+        Ends.Stop(_stop);
+    }
+
+    private void Warn(string warning)
+    {
+        lock (_warned)
+        {
+            if (_warned.Add(warning))
+            {
+                Run.Client.Connection.OnNote?.Invoke($"Warning: {warning}.");
+            }
+        }
+    }
+
+    private async Task StopOnFailureAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Stop(failure);
+        }
+    }
+
+    private async Task FollowAsync()
+    {
+        ActivityState state = default;
+        await foreach (CampaignEvent change in Run.ReadEventsAsync(0, withValues: true).ConfigureAwait(false))
+        {
+            Ends.OnEvent(change);
+            state = change.State;
+        }
+
+        Ends.Stop(new SwarmException(ErrorCode.Canceled, $"Campaign {Run.Id} was {$"{state}".ToLowerInvariant()}."));
+    }
+
+    private async Task WatchReplayAsync(TimeProvider time)
+    {
+        while (!_replay.IsComplete && _stop is null)
+        {
+            if (_replay.HoldsSteps && Ends.LastNumber >= _replay.LastChange && _deliveries.IdleTime > s_divergenceTime)
+            {
+                throw _replay.Divergence();
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Wire;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>How an open campaign began: with its submission, or with what an earlier run has added.</summary>
+/// <param name="Run">The campaign.</param>
+/// <param name="Draft">Has frozen the first steps.</param>
+/// <param name="Replay">The steps that the campaign had.</param>
+/// <param name="Last">The number of its last append, with this run's number as a writer.</param>
+internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, CampaignAppend Last)
+{
+    private static (string Id, int Count)? s_first;
+
+    /// <summary>Whether it takes appends. A program can also run again after its campaign has ended.</summary>
+    internal bool IsOpen { get; private init; } = true;
+
+    /// <summary>The first steps if they were not submitted, because the campaign exists; else null.</summary>
+    internal FrozenCampaign? Repeated { get; private init; }
+
+    /// <exception cref="SwarmException">The steps are invalid, or the campaign cannot be continued.</exception>
+    internal static async Task<Opening> OfAsync(Campaign campaign, SwarmClient? given)
+    {
+        (CampaignId id, bool mayExist) = ChooseId(campaign);
+        campaign.MapActivities = await MapWidth.ChooseAsync(campaign, given, default, id).ConfigureAwait(false);
+        OpenDraft draft = new(campaign, id);
+        FrozenCampaign frozen = await draft.FreezeAsync(given).ConfigureAwait(false);
+        await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
+        if (CampaignNotice.IsDetached)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                "The program awaits a step, so it must keep running to add the next ones. Leave out --detach.");
+        }
+
+        SwarmClient client = given ?? SwarmClient.Connect();
+        V1.ProgramPage? recorded =
+            mayExist ? await new ProgramClient(client, id).ReadAsync(false, default).ConfigureAwait(false) : null;
+        CampaignAppend last = new(id, recorded?.Appends ?? 0, Random.Shared.NextInt64(1, long.MaxValue));
+        frozen = frozen with { Writer = last.Writer };
+        IReadOnlyList<string> warnings = frozen.Warnings;
+        if (recorded is null)
+        {
+            warnings = await Campaign.SendAsync(client, frozen, default).ConfigureAwait(false);
+        }
+        else
+        {
+            RequireContinuable(id, campaign.Name, recorded);
+            await CampaignNotice.AnnounceAsync(frozen, warnings, default).ConfigureAwait(false);
+        }
+
+        return new(new(client, id, ownsClient: given is null) { Warnings = warnings }, draft, new(id, recorded), last)
+        {
+            IsOpen = recorded?.State != V1.ProgramState.Completed,
+            Repeated = recorded is null ? null : frozen,
+        };
+    }
+
+    // The id of a program's first campaign continues the later ones too.
+    private static (CampaignId Id, bool MayExist) ChooseId(Campaign campaign)
+    {
+        string? given = CampaignFreezer.FixedIdOf(campaign);
+        if (!CampaignId.TryParse(given ?? CampaignId.New().Text, out CampaignId id))
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(given)}' cannot be the id of a campaign. Use 1 to 64 of a-z, 0-9, '-' and '_'.");
+        }
+
+        if (!CampaignNotice.HasParent || (given is not null && given == campaign.Id))
+        {
+            return (id, given is not null);
+        }
+
+        s_first = s_first is var (first, count) ? (first, count + 1) : (id.Text, 1);
+        return (s_first.Value.Count == 1 ? id : CampaignId.Parse(LaterId(s_first.Value)), given is not null);
+
+        static string LaterId((string Id, int Count) of) => $"{of.Id[..Math.Min(of.Id.Length, 56)]}-{of.Count}";
+    }
+
+    private static void RequireContinuable(CampaignId id, string name, V1.ProgramPage recorded)
+    {
+        string? problem = recorded.Name != name || recorded.State == V1.ProgramState.None
+                ? "belongs to another program. Use another id"
+            : recorded.State is V1.ProgramState.Failed or V1.ProgramState.Canceled
+                ? $"{(recorded.State == V1.ProgramState.Failed ? "has failed" : "was canceled")}, and cannot be "
+                    + $"continued. Run the file with --resume {id} in place of --id, which reuses its completed steps"
+            : null;
+        if (problem is not null)
+        {
+            throw new SwarmException(ErrorCode.CampaignConflict, $"Campaign {id} {problem}.");
+        }
+    }
+}

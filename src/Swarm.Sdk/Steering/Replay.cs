@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using Swarm.Protocol;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>
+/// Compares the steps of a program that runs again with those that its campaign has. New steps must wait until the
+/// program has added all of those again, because only then is it known to be on the same path.
+/// </summary>
+internal sealed class Replay(CampaignId id, Protocol.V1.ProgramPage? recorded)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, long> _missing =
+        (recorded?.Steps.Zip(recorded.Declarations) ?? []).ToDictionary(StringComparer.Ordinal);
+
+    private (string Step, string Place)? _firstNew;
+
+    /// <summary>Whether the program has added all steps that the campaign had.</summary>
+    internal bool IsComplete
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _missing.Count == 0;
+            }
+        }
+    }
+
+    /// <summary>Whether a new step has to wait for that.</summary>
+    internal bool HoldsSteps => _firstNew is not null && !IsComplete;
+
+    /// <summary>The number of the campaign's last event when this run began.</summary>
+    internal long LastChange => recorded?.LastChange ?? 0;
+
+    /// <summary>The bundled files that the campaign had, by their paths.</summary>
+    internal IReadOnlyDictionary<string, CarriedFile> Files { get; } =
+        (recorded?.Files ?? []).Select(ModelCodec.Decode).ToDictionary(file => file.Path, StringComparer.Ordinal);
+
+    /// <summary>Those of some steps that the campaign does not have.</summary>
+    /// <exception cref="SwarmException">It has another step of such a name, or is closed.</exception>
+    internal ActivitySpec[] FindNew(IReadOnlyList<ActivitySpec> steps)
+    {
+        List<ActivitySpec> added = [];
+        lock (_lock)
+        {
+            foreach (ActivitySpec step in steps)
+            {
+                if (!_missing.Remove(step.Name, out long declaration))
+                {
+                    added.Add(step);
+                }
+                else if (declaration != step.Declaration)
+                {
+                    throw Stop($"its step {Name(step.Name)}{Place()} has another command, code, value or file");
+                }
+            }
+
+            if (added is [var first, ..] && recorded?.State == Protocol.V1.ProgramState.Completed)
+            {
+                throw Stop($"it adds {Name(first.Name)}{Place()}, which the first run did not");
+            }
+
+            _firstNew ??= added.Count > 0 && _missing.Count > 0 ? (added[0].Name, Place()) : null;
+        }
+
+        return [.. added];
+    }
+
+    /// <summary>The error of a program that gets no further, or ends, before it has added all steps again.</summary>
+    internal SwarmException Divergence()
+    {
+        lock (_lock)
+        {
+            string expected = Name(recorded!.Steps.FirstOrDefault(_missing.ContainsKey, ""));
+            return Stop(_firstNew is var (step, place) ? $"it adds {Name(step)}{place} in place of {expected}"
+                : $"it ends before it has added {expected}");
+        }
+    }
+
+    private static string Name(string step) => $"'{Printable.Of(step, 60)}'";
+
+    // The await that sends a step is on the stack.
+    private static string Place() => new StackTrace(fNeedFileInfo: true).GetFrames()
+        .Where(frame => frame.GetFileLineNumber() > 0 && frame.GetMethod()?.Module != typeof(Replay).Module)
+        .Select(frame => $" ({Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()})")
+        .FirstOrDefault("");
+
+    private SwarmException Stop(string difference) => new(
+        ErrorCode.CampaignConflict,
+        $"The program cannot continue campaign {id}, because it takes another path: {difference}. Nothing new has "
+        + "run. It must not decide by the clock, by an unseeded Random or by a file that changes; get those from a "
+        + $"step. After an edit, cancel the campaign and run the file with --resume {id}.");
+}

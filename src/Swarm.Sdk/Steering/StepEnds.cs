@@ -1,0 +1,152 @@
+namespace Swarm.Sdk.Steering;
+
+/// <summary>
+/// The first end of each activity, which is the one that the program sees, and the waits that these decide.
+/// </summary>
+/// <param name="deliveries">Takes the decided waits.</param>
+/// <param name="graph">The steps that the program has added so far.</param>
+internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, (CampaignEvent End, CampaignEvent Cause)> _ends = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<Waiter>> _waiting = new(StringComparer.Ordinal);
+    private readonly List<Waiter> _failed = [];
+    private CampaignEvent? _lastCause;
+    private Exception? _stop;
+    private long _waits;
+
+    /// <summary>The number of the last event.</summary>
+    internal long LastNumber { get; private set; }
+
+    /// <summary>The first end of an activity; null if it has had none.</summary>
+    internal CampaignEvent? Of(string activity)
+    {
+        lock (_lock)
+        {
+            return _ends.GetValueOrDefault(activity).End;
+        }
+    }
+
+    /// <summary>The activities whose failure the program has looked at and survived.</summary>
+    /// <param name="fatal">The exception that has ended the program; null for none.</param>
+    internal string[] Handled(Exception? fatal)
+    {
+        lock (_lock)
+        {
+            Waiter[] seen = [.. _failed.Where(waiter => TaskFacts.IsObserved(waiter.Task))];
+            string? cause = (fatal?.GetBaseException() as StepException)?.Activity;
+            return
+            [
+                .. seen.Where(waiter => ((StepException)waiter.Failure!).Activity != cause)
+                    .SelectMany(waiter => waiter.Activities).Distinct(),
+            ];
+        }
+    }
+
+    internal void Add(Waiter waiter)
+    {
+        lock (_lock)
+        {
+            deliveries.Add(waiter);
+            waiter.Order = (0, ++_waits);
+            foreach ((CampaignEvent end, _) in waiter.Activities.Where(_ends.ContainsKey).Select(name => _ends[name])
+                .OrderBy(one => one.End.Number))
+            {
+                Count(waiter, end);
+            }
+
+            foreach (string name in waiter.Open == 0 ? [] : waiter.Activities.Where(name => !_ends.ContainsKey(name)))
+            {
+                (_waiting.GetValueOrDefault(name) ?? (_waiting[name] = [])).Add(waiter);
+            }
+
+            if (waiter.Activities.Count == 0)
+            {
+                deliveries.MakeDue(waiter);
+            }
+
+            StopWaiting();
+        }
+    }
+
+    internal void OnEvent(CampaignEvent change)
+    {
+        lock (_lock)
+        {
+            LastNumber = change.Number;
+            if (change is not { Activity: { } name, Facts.IsRetried: false } || !change.State.IsFinal())
+            {
+                return;
+            }
+
+            _lastCause = change.State is ActivityState.Failed or ActivityState.Canceled ? change : _lastCause;
+            if (_ends.TryAdd(name, (change, _lastCause ?? change)) && _waiting.Remove(name, out List<Waiter>? waiters))
+            {
+                waiters.ForEach(waiter => Count(waiter, change));
+            }
+        }
+    }
+
+    /// <summary>Fails all waits for activities that have not ended, now and later.</summary>
+    internal void Stop(Exception cause)
+    {
+        lock (_lock)
+        {
+            _stop ??= cause;
+            StopWaiting();
+        }
+    }
+
+    private void StopWaiting()
+    {
+        if (_stop is null)
+        {
+            return;
+        }
+
+        foreach (Waiter waiter in _waiting.Values.SelectMany(all => all).Where(waiter => waiter.Open > 0))
+        {
+            (waiter.Open, waiter.Failure, waiter.Order) = (0, _stop, (long.MaxValue, waiter.Order.Wait));
+            deliveries.MakeDue(waiter);
+        }
+
+        _waiting.Clear();
+    }
+
+    private void Count(Waiter waiter, CampaignEvent end)
+    {
+        if (waiter.Open == 0 || (--waiter.Open > 0 && end.State == ActivityState.Completed))
+        {
+            return;
+        }
+
+        (waiter.Open, waiter.Order) = (0, (end.Number, waiter.Order.Wait));
+        if (end.State != ActivityState.Completed)
+        {
+            CampaignEvent cause = CauseOf(end);
+            waiter.Failure = StepException.Of(
+                cause == end ? cause.Activity! : waiter.Step,
+                (cause.Activity!, cause.State, cause.Code, cause.Message, cause.Facts),
+                waiter.IsForValue || cause.Facts.Exception.Length > 0);
+            _failed.Add(waiter);
+        }
+
+        deliveries.MakeDue(waiter);
+    }
+
+    // Only the activities of a block are not in the graph. A join is skipped directly after their failure.
+    private CampaignEvent CauseOf(CampaignEvent end)
+    {
+        CampaignGraph known = graph();
+        while (end.State == ActivityState.Skipped && known.TryFind(end.Activity!, out int index)
+            && known.Parents(index).ToArray()
+                .Select(parent => _ends.GetValueOrDefault(known.Activities[parent].Name).End)
+                .Where(parent => parent?.State > ActivityState.Completed && parent.Number < end.Number)
+                .MinBy(parent => parent.Number) is { } earlier)
+        {
+            end = earlier;
+        }
+
+        return end.State == ActivityState.Skipped ? _ends[end.Activity!].Cause : end;
+    }
+}

@@ -1,0 +1,31 @@
+namespace Swarm.Sdk;
+
+/// <summary>An awaited step did not complete: it, or one before it, has failed or was canceled.</summary>
+public class StepException : SwarmException
+{
+    internal StepException(ErrorCode code, string message, string activity, StatusFacts cause, Exception? inner = null)
+        : base(code, message, inner) => (Activity, ExitCode) = (activity, cause.ExitCode);
+
+    /// <summary>The name of the activity that failed or was canceled.</summary>
+    public string Activity { get; }
+
+    /// <summary>The exit code of that activity's program; null if it has none.</summary>
+    public int? ExitCode { get; }
+
+    /// <param name="awaited">The name of the awaited activity.</param>
+    /// <param name="cause">The end of that activity, or of the one for which it was skipped.</param>
+    /// <param name="isOfFunction">Whether to make a <see cref="FunctionException"/>.</param>
+    internal static StepException Of(
+        string awaited,
+        (string Name, ActivityState State, ErrorCode Code, string Message, StatusFacts Facts) cause,
+        bool isOfFunction)
+    {
+        string reason = MessageLayout.Headline(cause.Message);
+        string subject = cause.Name == awaited ? "" : $"'{Printable.Of(awaited, 60)}' did not run, because ";
+        string verb = cause.State == ActivityState.Failed ? "failed" : $"was {cause.State}".ToLowerInvariant();
+        string message = $"{subject}'{Printable.Of(cause.Name, 60)}' {verb}{(reason.Length > 0 ? ": " : ".")}{reason}";
+        ErrorCode code = cause.State == ActivityState.Failed ? cause.Code : ErrorCode.Canceled;
+        return isOfFunction ? new FunctionException(code, message, cause.Name, cause.Facts)
+            : new StepException(code, message, cause.Name, cause.Facts);
+    }
+}
