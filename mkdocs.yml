@@ -33,6 +33,7 @@ nav:
       - authors/concepts.md
       - authors/pipelines.md
       - authors/functions.md
+      - authors/steering.md
       - authors/nextflow-snakemake.md
       - authors/writing.md
       - authors/running.md
@@ -118,6 +119,7 @@ nav:
       - design/architecture.md
       - design/attempts.md
       - design/functions.md
+      - design/steering.md
       - design/waiting.md
       - design/protocol.md
       - design/membership.md
