@@ -21,6 +21,7 @@ internal static class Program
     private static int Main(string[] args) =>
         ManagedRuntime.IsPresent && IsCampaign(args) ? ProgramHost.Run(args[0], args[1], args[2], args[3..])
         : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
+        : ManagedRuntime.IsPresent && IsHostedCampaign(args) ? ProgramHost.RunInSwarm()
         : ManagedRuntime.IsPresent && args is [FunctionCalls.Verb, .. var call] ? CallFunction(call)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
         : (IsKeeper(args) ? KeepAsync(args) : RunCommandAsync(args)).GetAwaiter().GetResult();
@@ -51,6 +52,8 @@ internal static class Program
 
     // Within Main, the native compiler would not see that the guard excludes this pattern's branch.
     private static bool IsCampaign(string[] args) => args is [ProgramHost.Verb or ProgramHost.OneStreamVerb, _, _, ..];
+
+    private static bool IsHostedCampaign(string[] args) => args is [FunctionCalls.Verb, ProgramActivity.Flag];
 
     [RequiresUnreferencedCode("It loads the campaign.")]
     private static int CallFunction(string[] args) => Environment.GetEnvironmentVariable(FunctionPlugin.MethodVariable)

@@ -16,6 +16,9 @@ internal static class Appender
     /// <summary>The remedy for <see cref="HasChanged"/>.</summary>
     internal const string VersionRemedy = "give each version a name of its own, or pass its content as a value";
 
+    /// <summary>The remedy for a step that reads the files of a trigger in any other campaign.</summary>
+    internal const string TriggerRemedy = "start the program with 'swarm trigger add NAME FILE --watch AGENT://FOLDER'";
+
     /// <summary>The problem of a bundled file or folder that is not the same for all steps.</summary>
     internal static string HasChanged(string path) => $"'{Printable.Of(path, 300)}' has changed since a step got it";
 
@@ -30,7 +33,7 @@ internal static class Appender
         ProblemList problems = new();
         ActivitySpec[] added =
         [
-            .. append.Activities.Select(one => Place(graph, one, isSigned) with
+            .. append.Activities.Select(one => Place(graph, Fill(graph, one, isSigned, problems), isSigned) with
             {
                 Append = append.Number,
                 IsUnsigned = !isSigned,
@@ -59,6 +62,11 @@ internal static class Appender
             : throw new CampaignInvalidException(problems.Kept, problems.Unlisted);
     }
 
+    /// <summary>What the files of a firing add to the size of an append.</summary>
+    internal static long SizeOfFiring(CampaignGraph graph, CampaignAppend append) =>
+        graph.Bounds.Firing.Count > 0 && TriggerInputs.In(append.Activities).LongCount() is > 0 and long readers
+            ? readers * graph.Bounds.Firing.Sum(file => (long)$"{file.Ref}".Length + file.Name.Length) : 0;
+
     /// <summary>An unsigned activity without a placement gets the first that the bounds of the program allow.</summary>
     internal static ActivitySpec Place(CampaignGraph graph, ActivitySpec activity, bool isSigned) =>
         isSigned ? activity : Expander.Place(activity, graph.Bounds.Activities);
@@ -75,6 +83,28 @@ internal static class Appender
                 problems.Add(program.Name, "it cannot run the campaign's program", "hand that over once, with the SDK");
             }
         }
+    }
+
+    private static ActivitySpec Fill(CampaignGraph graph, ActivitySpec activity, bool isSigned, ProblemList problems)
+    {
+        if (isSigned || TriggerInputs.In([activity]).ToArray() is not [_, ..] read)
+        {
+            return activity;
+        }
+
+        IReadOnlyList<ActivityInput> files = graph.Bounds.Firing;
+        (string What, string Remedy)? problem =
+            files.Count == 0 ? ("it reads the files of a trigger, and there are none", TriggerRemedy)
+            : read.Any(input => input.Executable) ? ("it runs a trigger's file", "use such files only as data")
+            : files.Count > 1 && read.Any(input => input.Ref == TriggerInputs.One)
+                ? ("it reads Trigger.File, but the firing has several files", "read Trigger.Files")
+            : null;
+        if (problem is var (what, remedy))
+        {
+            problems.Add(activity.Name, what, remedy);
+        }
+
+        return TriggerInputs.Fill(activity, files);
     }
 
     private static void CheckCounts(CampaignGraph graph, ActivitySpec[] added, ProblemList problems)

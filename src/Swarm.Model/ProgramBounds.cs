@@ -5,15 +5,25 @@ namespace Swarm.Model;
 /// <param name="Secrets">The names of the secrets that they may use.</param>
 internal sealed record ProgramBounds(ExpansionBounds Activities, IReadOnlyList<string> Secrets)
 {
+    /// <summary>
+    /// The files of the firing that started the campaign, named by their paths in the trigger's folder. Activities may
+    /// read them. A template has the placeholders that its first steps read.
+    /// </summary>
+    internal IReadOnlyList<ActivityInput> Firing { get; init; } = [];
+
     /// <summary>Checks some activities, after which the campaign has this many.</summary>
     /// <remarks>Replay depends on it: a change to what it accepts is a new replicated rule.</remarks>
     internal void Check(IEnumerable<ActivitySpec> added, int total, ProblemList problems)
     {
         BoundsCheck check = new(null, Activities, problems);
+        HashSet<DataRef> fired = [.. Firing.Select(file => file.Ref)];
         check.CheckSize(total, 0);
         foreach (ActivitySpec activity in added)
         {
-            check.Check(activity);
+            check.Check(fired.Count == 0 ? activity : activity with
+            {
+                Inputs = [.. activity.Inputs.Where(input => input.Mirrors.Count > 0 || !fired.Contains(input.Ref))],
+            });
             check.CheckData(activity, new[] { activity.WorkingDirectory, activity.OutputDirectory }.OfType<DataRef>());
             foreach (string secret in EnvironmentOptions.SecretsOf(activity).Select(one => one.Name).Except(Secrets))
             {

@@ -24,7 +24,31 @@ internal static class TriggerInputs
     internal static bool LooksLikeItem(string path) => Placeholders.Any.IsMatch(path);
 
     /// <summary>The inputs of a campaign that a firing replaces.</summary>
-    internal static IEnumerable<ActivityInput> In(CampaignGraph campaign) =>
-        campaign.Activities.SelectMany(activity => activity.WithBodies())
-            .SelectMany(activity => activity.Inputs).Where(IsPlaceholder);
+    internal static IEnumerable<ActivityInput> In(CampaignGraph campaign) => In(campaign.Activities);
+
+    /// <summary>The same for some activities.</summary>
+    internal static IEnumerable<ActivityInput> In(IEnumerable<ActivitySpec> activities) =>
+        activities.SelectMany(activity => activity.WithBodies())
+            .SelectMany(activity => activity.Inputs.Concat(activity.Steers?.Firing ?? [])).Where(IsPlaceholder);
+
+    /// <summary>An activity with the files of a firing in place of the placeholders.</summary>
+    /// <remarks>Replay depends on it: a change to its results is a new replicated rule.</remarks>
+    internal static ActivitySpec Fill(ActivitySpec activity, IReadOnlyList<ActivityInput> files) => activity with
+    {
+        Inputs =
+        [
+            .. activity.Inputs.SelectMany(input => !IsPlaceholder(input) ? [input]
+                : files.Select(file => input with
+                {
+                    Ref = file.Ref,
+                    Name = input.Ref == One ? input.Name : RefPath.Join(input.Name, file.Name),
+                })),
+        ],
+        Expansion = activity.Expansion is { } nested
+            ? nested with { Body = Fill(nested.Body, files), Otherwise = Fill(nested.Otherwise, files) } : null,
+        Steers = activity.Steers is { } bounds ? bounds with { Firing = files } : null,
+    };
+
+    private static SubCampaign? Fill(SubCampaign? body, IReadOnlyList<ActivityInput> files) =>
+        body is null ? null : body with { Activities = [.. body.Activities.Select(nested => Fill(nested, files))] };
 }

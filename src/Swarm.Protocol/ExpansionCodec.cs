@@ -156,11 +156,31 @@ internal static class ExpansionCodec
         }
     }
 
-    internal static V1.ProgramBounds? Write(ProgramBounds? bounds) =>
-        bounds is null ? null : new() { Activities = Write(bounds.Activities), Secrets = { bounds.Secrets } };
+    internal static V1.ProgramBounds? Write(ProgramBounds? bounds) => bounds is null ? null : new()
+    {
+        Activities = Write(bounds.Activities),
+        Secrets = { bounds.Secrets },
+        Firing = { bounds.Firing.Select(ActivityWriter.Write) },
+    };
 
+    // An older agent skips the field, so a bad reference must not make the campaign invalid.
     internal static ProgramBounds? Read(V1.ProgramBounds? wire) =>
-        wire is null ? null : new(Read(wire.Activities ?? new()), [.. wire.Secrets]);
+        wire is null ? null : new(Read(wire.Activities ?? new()), [.. wire.Secrets])
+        {
+            Firing = [.. wire.Firing.Select(ReadFired).OfType<ActivityInput>()],
+        };
+
+    private static ActivityInput? ReadFired(V1.Input wire)
+    {
+        try
+        {
+            return new ActivityInput(DataRef.Parse(wire.Reference), wire.Name);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     private static V1.ExpansionBounds Write(ExpansionBounds bounds) => new()
     {

@@ -8,6 +8,12 @@ public sealed partial class Campaign
     private int _sent;
     private OpenCampaign? _open;
 
+    /// <summary>
+    /// Applies if its program awaits steps and is handed to the swarm, by <c>--detach</c> or a trigger. Set it before the
+    /// first await.
+    /// </summary>
+    public DetachedProgram Detached { get; set; } = new();
+
     /// <summary>Guards its steps, since the async methods of a program may go on in any thread.</summary>
     internal Lock Gate { get; } = new();
 

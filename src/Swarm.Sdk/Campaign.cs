@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Steering;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk;
@@ -239,9 +240,9 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
-        if (_open is not null)
+        if ((HostedProgram.IsRunning ? OpenFor(Name) : _open) is { } open)
         {
-            return await CloseAsync(_open, cancellationToken).ConfigureAwait(false);
+            return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
         }
 
         FrozenCampaign frozen = await FreezeAsync(null, cancellationToken).ConfigureAwait(false);
@@ -274,9 +275,9 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
-        if (_open is not null)
+        if ((HostedProgram.IsRunning ? OpenFor(Name) : _open) is { } open)
         {
-            return await CloseAsync(_open, cancellationToken).ConfigureAwait(false);
+            return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
         }
 
         FrozenCampaign frozen = await FreezeAsync(client, cancellationToken).ConfigureAwait(false);

@@ -84,6 +84,11 @@ public sealed class CampaignRun : IDisposable
         long after, bool withValues, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         Authoring.CampaignNotice.ExitIfDetached();
+        if (!withValues)
+        {
+            Steering.HostedProgram.ExitIfRunning();
+        }
+
         long highestSeen = Volatile.Read(ref _lastSeen);
         await foreach (CampaignEvent change in _client.WatchAsync(Id, after, highestSeen, cancellationToken, withValues)
             .ConfigureAwait(false))
@@ -122,6 +127,7 @@ public sealed class CampaignRun : IDisposable
     private async Task<CampaignResult> CompleteAsync(CancellationToken cancellationToken)
     {
         Authoring.CampaignNotice.ExitIfDetached();
+        Steering.HostedProgram.ExitIfRunning();
         CampaignReport report = await TryAwaitEndAsync(cancellationToken).ConfigureAwait(false)
             ?? await FollowToEndAsync(cancellationToken).ConfigureAwait(false);
         return new CampaignResult(report.Summary, report.RootCause, report.Published);

@@ -23,6 +23,11 @@ internal sealed class ControlAuthenticator(
     /// <summary>The status with which to reject a call; null if it is admitted.</summary>
     internal Status? Admit(HttpContext call)
     {
+        if (call.Program() is not null)
+        {
+            return ProgramAccess.Admits(call) ? null : new Status(StatusCode.PermissionDenied, ProgramAccess.Refusal);
+        }
+
         if (call.IsLocal()
             || check.TryAuthenticate(call, PrincipalKind.User, out CertificateVerdict? caller, out string? refusal))
         {
@@ -44,6 +49,11 @@ internal sealed class ControlAuthenticator(
     /// </summary>
     internal CampaignOwner Identify(HttpContext call)
     {
+        if (call.Program() is { } program)
+        {
+            return program.Owner;
+        }
+
         if (!call.IsLocal())
         {
             return check.TryAuthenticate(call, PrincipalKind.User, out CertificateVerdict? caller, out _)

@@ -75,7 +75,8 @@ internal sealed class ControlService(
         ReplayAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
 
     public override Task<V1.AppendReply> Append(V1.AppendRequest request, ServerCallContext context) =>
-        ReplayAsync(context, (caller, token) => programs.AppendAsync(request, caller, null, token));
+        ReplayAsync(
+            context, (caller, token) => programs.AppendAsync(request, caller, context.GetHttpContext().Program(), token));
 
     public override Task ReadProgram(
         V1.ProgramRequest request, IServerStreamWriter<V1.ProgramPage> responseStream, ServerCallContext context) =>
@@ -136,7 +137,7 @@ internal sealed class ControlService(
         SelectAsync(
             context,
             new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
-            (caller, token) => campaigns.RetryAsync(request, caller, token));
+            (caller, token) => campaigns.RetryAsync(request, caller, context.GetHttpContext().Program(), token));
 
     public override Task<V1.ListActivitiesReply> ListActivities(
         V1.ListActivitiesRequest request, ServerCallContext context) =>
@@ -171,13 +172,21 @@ internal sealed class ControlService(
             context,
             CampaignField.InReference(request.Reference, resolved => request.Reference = resolved),
             responseStream,
-            (caller, token) => data.FetchAsync(request, caller, token));
+            (caller, token) =>
+            {
+                ProgramAccess.RequireData(context.GetHttpContext(), request.Reference, request.ListedBy);
+                return data.FetchAsync(request, caller, token);
+            });
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
         SelectAsync(
             context,
             CampaignField.InReference(request.Reference, resolved => request.Reference = resolved),
-            (caller, token) => data.LocateAsync(request, caller, token));
+            (caller, token) =>
+            {
+                ProgramAccess.RequireData(context.GetHttpContext(), request.Reference);
+                return data.LocateAsync(request, caller, token);
+            });
 
     public override Task<V1.MissingResultsReply> FindMissingResults(
         V1.MissingResultsRequest request, ServerCallContext context) =>
@@ -245,7 +254,8 @@ internal sealed class ControlService(
             (caller, token) => activities.ReadProvenanceAsync(request, caller, token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
-        HandleAsync(context, (_, token) => agents.StatusAsync(request.Brief, token));
+        HandleAsync(context, (_, token) =>
+            agents.StatusAsync(request.Brief || context.GetHttpContext().Program() is not null, token));
 
     public override Task<V1.SwarmHealthReply> SwarmHealth(V1.SwarmHealthRequest request, ServerCallContext context) =>
         HandleAsync(context, (caller, token) => health.AnswerAsync(request, caller, token));
@@ -425,6 +435,11 @@ internal sealed class ControlService(
         ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
         ReplayAsync(context, async (caller, token) =>
         {
+            if (campaign is not null)
+            {
+                ProgramAccess.RequireCampaign(context.GetHttpContext(), campaign.Selector);
+            }
+
             bool isOutdated = campaign is not null && !await barrier.WaitAsync(campaign.Selector, token);
             if (isOutdated)
             {

@@ -29,6 +29,7 @@ using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Replication;
+using Swarm.Agent.Rpc;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Identity;
@@ -267,6 +268,7 @@ internal static class AgentComponents
         .AddSingleton<ActivityListing>()
         .AddSingleton<ApprovalRequestHandler>()
         .AddSingleton<ProgramRequestHandler>()
+        .AddSingleton<ProgramChannels>()
         .AddSingleton<DataRequestHandler>()
         .AddSingleton(provider =>
             new HostUsageMeter(provider.Get<AgentFolders>(), ProcFile.Read, provider.Get<TimeProvider>()))
@@ -419,6 +421,7 @@ internal static class AgentComponents
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             Destinations = provider.Get<DestinationGuard>(),
             Paths = provider.Get<CampaignPaths>(),
+            ServeProgram = provider.Get<ProgramChannels>().ServeAsync,
             LeaseWorker = provider.Get<WorkerPool>().Lease,
             EndOnWorker = provider.Get<WorkerPool>().EndFound,
             ConfirmHeld = provider.Get<AttemptFence>().ConfirmAsync,

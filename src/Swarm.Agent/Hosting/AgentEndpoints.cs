@@ -22,7 +22,8 @@ using Swarm.Agent.Workers.Pool;
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Configures the web server: a TLS port for peers and remote users, and a Unix socket that only the owner can open.
+/// Configures the web server: a TLS port for peers and remote users, a Unix socket that only the owner can open, and
+/// the sockets of campaign programs.
 /// The server is constructed before the other services start, so their objects are resolved on first use.
 /// </summary>
 internal sealed class AgentEndpoints(
@@ -64,6 +65,7 @@ internal sealed class AgentEndpoints(
                 ? next(connection) : ReceiveLimit.ServeAsync(next, connection, time));
         });
         kestrel.ListenUnixSocket(options.Socket);
+        kestrel.Listen(provider.GetRequiredService<ProgramChannels>().EndPoint);
     }
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -87,6 +88,7 @@ public static class AgentServices
         services.Configure<LoggerFilterOptions>(log => log.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
         services.Configure<HostOptions>(host => host.ShutdownTimeout = s_connectionDrain);
         services.Configure<SocketTransportOptions>(sockets => sockets.CreateBoundListenSocket = OwnerSocket.Bind);
+        services.AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<ProgramChannels>());
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, AgentEndpoints>();
         services.AddSingleton<IStartupFilter, AgentEndpoints>();
         services.AddGrpcReflection();

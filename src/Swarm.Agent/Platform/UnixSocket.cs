@@ -19,9 +19,19 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
 
     internal int Descriptor { get; } = descriptor;
 
+    /// <param name="path">The socket's file.</param>
+    /// <param name="isPrivate">Whether only this account can connect, whatever the mode of the folder.</param>
     /// <exception cref="IOException">The file system has no sockets, or no room.</exception>
-    internal static UnixSocket Listen(string path) => Open(
-        path, (handle, address) => Bind(handle, address, address.Length) == 0 && Listen(handle, Backlog) == 0);
+    internal static UnixSocket Listen(string path, bool isPrivate = false) => Open(path, (handle, address) =>
+    {
+        if (isPrivate)
+        {
+            // Linux creates the file with the socket's mode.
+            File.SetUnixFileMode(handle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
+        return Bind(handle, address, address.Length) == 0 && Listen(handle, Backlog) == 0;
+    });
 
     /// <exception cref="IOException">No process listens there.</exception>
     internal static UnixSocket Connect(string path) =>

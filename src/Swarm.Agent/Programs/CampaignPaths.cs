@@ -22,7 +22,8 @@ public sealed class CampaignPaths(string state)
     /// <exception cref="SwarmException">It cannot be stored.</exception>
     public void Set(CampaignId campaign, string? path)
     {
-        if (_isEnabled)
+        // Each append of an open campaign sets it.
+        if (_isEnabled && Read(campaign) != (path ?? ""))
         {
             DurableFile.Replace(FileOf(campaign), path ?? "");
         }

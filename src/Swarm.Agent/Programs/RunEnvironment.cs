@@ -181,6 +181,11 @@ internal sealed class RunEnvironment
             variables["SWARM_MEMORY_MIB"] = (spec.Resources.MemoryBytes >> 20).ToString(CultureInfo.InvariantCulture);
         }
 
+        if (spec.Steers is not null)
+        {
+            variables[ProgramActivity.SocketVariable] = Path.Combine(workspace.Root, ProgramActivity.Socket);
+        }
+
         foreach ((string name, string value) in spec.Environment)
         {
             variables[name] = value;

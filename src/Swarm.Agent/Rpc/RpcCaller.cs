@@ -2,14 +2,20 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Rpc;
 
 /// <summary>Reads caller information from an HTTP context.</summary>
 internal static class RpcCaller
 {
-    /// <summary>Whether the call came over the Unix socket.</summary>
-    internal static bool IsLocal(this HttpContext call) => call.Connection.RemoteIpAddress is null;
+    /// <summary>Whether the call came over the agent's own Unix socket.</summary>
+    internal static bool IsLocal(this HttpContext call) =>
+        call.Connection.RemoteIpAddress is null && call.Program() is null;
+
+    /// <summary>The attempt whose socket of <see cref="ProgramChannels"/> the call came over; else null.</summary>
+    internal static RunOrder? Program(this HttpContext call) =>
+        call.ConnectionItems().TryGetValue(typeof(RunOrder), out object? order) ? order as RunOrder : null;
 
     /// <summary>
     /// The caller's address for logs: <c>ipv4:host:port</c>, <c>ipv6:[host]:port</c> or <c>unix:</c>.

@@ -16,6 +16,7 @@ internal static class RunEntryCodec
             CampaignId = retried.Campaign.Text,
             Asker = OwnerCodec.Write(retried.Requester),
             Lost = LostOutputCodec.Write(retried.Lost.Count == 0 ? null : retried.Lost),
+            Attempt = retried.Attempt?.Number ?? 0,
         };
         wire.Activities.AddRange(retried.Activities);
         return wire;
@@ -27,6 +28,7 @@ internal static class RunEntryCodec
     {
         Requester = OwnerCodec.Read(wire.Asker),
         Lost = LostOutputCodec.Read(wire.Lost) ?? [],
+        Attempt = wire.Attempt > 0 ? new Attempt(wire.Attempt) : null,
     };
 
     internal static Raw.ActivitiesCanceled Write(LogEntry.ActivitiesCanceled canceled) => new()

@@ -23,6 +23,9 @@ internal sealed record CampaignLaunch(
     /// <summary>Whether the private agent of <c>--local</c> may read the user's files where they are.</summary>
     internal bool ReadsInPlace { get; init; }
 
+    /// <summary>Whether its campaign becomes the template of a trigger.</summary>
+    internal bool IsForTrigger { get; init; }
+
     /// <summary>
     /// Returns a campaign file after checking it, before any agent is started or anything is compiled.
     /// </summary>

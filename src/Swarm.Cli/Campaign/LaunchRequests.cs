@@ -19,6 +19,9 @@ internal static class LaunchRequests
         return new LaunchRequest
         {
             Arguments = arguments,
+            ProgramArguments = launch.Arguments,
+            ProgramFile = launch.File,
+            IsForTrigger = launch.IsForTrigger,
             CommandOptions = [.. flags.Following.Where(word => word.StartsWith("--", StringComparison.Ordinal))],
             CommandLine = CommandLineOf(flags),
             Sources = isPlan ? [] : SourcesOf(launch.File, flags.Profiles),

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Steering;
 
 namespace Swarm.Cli.Compilation;
 
@@ -36,14 +37,28 @@ internal static partial class ProgramHost
 
         bool plans = Environment.GetEnvironmentVariable(CampaignNotice.ModeVariable) == CampaignNotice.PlanMode;
         StartupProfile.StartUntilExit(plans ? "program-plan" : "program-run");
-        AppContext.SetData("EntryPointFilePath", source);
-        AppContext.SetData("EntryPointFileDirectoryPath", Path.GetDirectoryName(source));
 
         // In a context of its own, the program may have the name of an installed assembly. It is loaded from memory,
         // so that the cache can be deleted while it runs.
         byte[] image = File.ReadAllBytes(assembly);
         Assembly program = new AssemblyLoadContext("campaign").LoadFromStream(new MemoryStream(image));
         CodeBundle.Hosted = (program, image);
+        return CallMain(program, source, arguments);
+    }
+
+    /// <summary>The same for the program of the activity that this process is.</summary>
+    [StackTraceHidden]
+    internal static int RunInSwarm()
+    {
+        (Assembly program, string source, string[] arguments) = HostedProgram.Enter();
+        return CallMain(program, source, arguments);
+    }
+
+    [StackTraceHidden]
+    private static int CallMain(Assembly program, string source, string[] arguments)
+    {
+        AppContext.SetData("EntryPointFilePath", source);
+        AppContext.SetData("EntryPointFileDirectoryPath", Path.GetDirectoryName(source));
         Assembly.SetEntryAssembly(program);
 
         // Unlike Invoke, a delegate adds no frames to a stack trace.

@@ -73,6 +73,7 @@ internal sealed record DebugProgram(
         : ElementTable.IsIn(spec) || spec.Options.ContainsKey("elements") ? "it runs a program for each element"
         : !Supports(spec.Plugin) || spec.Arguments.Count == 0
             ? $"its plugin '{Printable.Of(spec.Plugin)}' does not start one plain program"
+        : ProgramActivity.Is(spec) ? "it is the campaign's program, which you can run without --detach"
         : spec.Plugin == "function" && !isFunction ? "it calls a method of a published program, which a test can call"
         : null;
 

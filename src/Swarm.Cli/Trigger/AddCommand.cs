@@ -31,7 +31,7 @@ internal static class AddCommand
     private static Command Create(CommandBinder binder, Command command, bool isUpdate)
     {
         Argument<string> name = new("NAME") { Description = "Name of the trigger; its campaigns' ids begin with it" };
-        Argument<FileInfo> file = new("FILE") { Description = "Campaign file in C#, which runs once, now" };
+        Argument<FileInfo> file = new("FILE") { Description = "Campaign file in C#, which runs now to make the template" };
         Argument<string[]> arguments = ProgramArguments.Create();
         TriggerOptions when = new();
         LimitOptions limits = new(isUpdate);
@@ -73,7 +73,10 @@ internal static class AddCommand
         context.Terminal.WriteMessage(options.Warnings);
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
         CampaignLaunch launch =
-            CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
+            CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents) with
+            {
+                IsForTrigger = true,
+            };
         using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);

@@ -263,6 +263,10 @@ public abstract partial record LogEntry
         /// <summary>The results that no reachable agent holds, which are made again too.</summary>
         public IReadOnlyList<LostOutput> Lost { get; init; } = [];
 
+        /// <inheritdoc cref="CampaignAppended.Attempt"/>
+        /// <remarks>A program can have only lost results made again.</remarks>
+        public Attempt? Attempt { get; init; }
+
         /// <inheritdoc/>
         public override string SignedText => $"retry {Campaign}";
     }

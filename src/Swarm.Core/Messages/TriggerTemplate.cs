@@ -19,7 +19,7 @@ public static class TriggerTemplate
         return template.Settings.ResumeFrom is not null ? "a template cannot resume a campaign: remove .Resume()"
             : terms.Folder is null
                 ? inputs.Length == 0 ? null : "the campaign reads Trigger.File or Trigger.Files, so it needs --watch"
-            : inputs.Length == 0
+            : inputs.Length == 0 && template.Program < 0
                 ? "no activity reads the new files: add .Reads(Trigger.File) or .Reads(Trigger.Files) to one"
             : inputs.Any(input => input.Executable)
                 ? "the campaign runs a new file as its script, but a trigger's files are only data"
@@ -52,12 +52,12 @@ public static class TriggerTemplate
             throw new FormatException($"a firing has {firing.Files.Count} files, and its batch {terms.MaxPaths}");
         }
 
-        (string Path, DataRef Ref)[] files =
-            [.. firing.Files.Select(file => (file.Path, ReferenceTo(terms.Folder!, file)))];
+        ActivityInput[] files =
+            [.. firing.Files.Select(file => new ActivityInput(ReferenceTo(terms.Folder!, file), file.Path))];
         return CampaignGraph.Create(
             firing.Campaign,
             template.Name,
-            [.. template.Activities.Select(activity => Fill(activity, files))],
+            [.. template.Activities.Select(activity => TriggerInputs.Fill(activity, files))],
             template.Files,
             template.Settings with { Metadata = MetadataOf(template, firing) });
     }
@@ -66,24 +66,6 @@ public static class TriggerTemplate
         ReferenceTo(folder, file.Path) is { } reference
             ? reference with { Digest = file.Version }
             : throw new FormatException($"'{Printable.Of(file.Path)}' is not a path in the trigger's folder");
-
-    private static ActivitySpec Fill(ActivitySpec activity, (string Path, DataRef Ref)[] files) => activity with
-    {
-        Inputs =
-        [
-            .. activity.Inputs.SelectMany(input => !TriggerInputs.IsPlaceholder(input) ? [input]
-                : files.Select(file => input with
-                {
-                    Ref = file.Ref,
-                    Name = input.Ref == TriggerInputs.One ? input.Name : RefPath.Join(input.Name, file.Path),
-                })),
-        ],
-        Expansion = activity.Expansion is { } nested
-            ? nested with { Body = Fill(nested.Body, files), Otherwise = Fill(nested.Otherwise, files) } : null,
-    };
-
-    private static SubCampaign? Fill(SubCampaign? body, (string Path, DataRef Ref)[] files) =>
-        body is null ? null : body with { Activities = [.. body.Activities.Select(nested => Fill(nested, files))] };
 
     private static SortedDictionary<string, string> MetadataOf(CampaignGraph template, TriggerFiring firing)
     {

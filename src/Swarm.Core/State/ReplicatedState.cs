@@ -415,7 +415,7 @@ internal sealed partial class ReplicatedState
                 ApprovalTransitions.Decide(Ledger, decided, applied);
                 break;
             case LogEntry.CampaignRetried retried:
-                Ledger.Retry(retried, applied);
+                Ledger.Retry(entry.Author, retried, applied);
                 if (applied.IgnoreReason is null && Views.Protocol >= ProtocolVersion.Waits)
                 {
                     Triggers.OnRetried(retried.Campaign);

@@ -22,7 +22,7 @@ public sealed record WorkerShape(string Group, Resources Resources)
 
     /// <summary>Whether an activity's plugin only starts programs, which a worker can do for it.</summary>
     public static bool IsProgram(ActivitySpec activity) =>
-        activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null };
+        activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null, Steers: null };
 
     /// <summary>The wall time that an activity needs in one piece, as far as its author has said so.</summary>
     internal static long DeclaredMicros(ActivitySpec activity) => activity.Checkpoint is not null ? 0

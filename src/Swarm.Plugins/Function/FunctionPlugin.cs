@@ -40,7 +40,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
         ? ["a function has no elements; in place of .ForEach, write campaign.Step(NAME).Map(items, function)"]
         :
         [
-            .. FunctionCalls.IsCall(activity) || (activity.Arguments is [_, var method, ..] && method.Contains('.'))
+            .. IsOfCampaign(activity) || (activity.Arguments is [_, var method, ..] && method.Contains('.'))
                 ? Array.Empty<string>()
                 : ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"],
             .. UnknownOptions.In(activity),
@@ -66,7 +66,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
             ErrorPath = context.ErrorLogPath,
         });
         ProcessResult result = await context.Processes.RunAsync(
-            FunctionCalls.IsCall(context.Spec) ? call : OfPublished(call, context), cancellationToken);
+            IsOfCampaign(context.Spec) ? call : OfPublished(call, context), cancellationToken);
         PluginOutcome outcome = ProcessOutcome.Describe(result, context.Spec.TimeLimit);
 
         // This spares a client a request for the log of each silent call.
@@ -74,6 +74,9 @@ internal sealed class FunctionPlugin : IActivityPlugin
             && (result.OutputTail.Length > 0 || (outcome.IsDone && result.ErrorTail.Length > 0))
             ? outcome with { Facts = outcome.Facts with { HasPrinted = true } } : outcome;
     }
+
+    private static bool IsOfCampaign(ActivitySpec activity) =>
+        FunctionCalls.IsCall(activity) || ProgramActivity.Is(activity);
 
     // A program runs on the .NET that it asks for. A class library asks for none, and a host may have none.
     private ProcessSpec OfPublished(ProcessSpec call, ActivityContext context)

@@ -29,7 +29,8 @@ internal sealed class CampaignFolder(string root)
 
     /// <summary>The full path of a file that is named relative to the campaign file, or of a user's file.</summary>
     internal string Resolve(string path) => EmptyFolders.FolderOf(path) is null
-        ? UserFiles.PathOf(path) ?? GeneratedFiles.PathOf(path) ?? Path.Combine(root, path) : NoContent;
+        ? UserFiles.PathOf(path) ?? GeneratedFiles.PathOf(path) ?? UserFiles.InRoot(Path.Combine(root, path))
+        : NoContent;
 
     /// <summary>The files of this machine that a campaign bundles.</summary>
     internal LocalFile[] FilesOf(CampaignGraph graph) =>

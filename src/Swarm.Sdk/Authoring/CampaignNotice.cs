@@ -54,6 +54,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>Whether a command has started this program.</summary>
     internal static bool HasParent => Environment.GetEnvironmentVariable(PipeVariable) is { Length: > 0 };
 
+    /// <summary>Whether this program has dispatched a campaign.</summary>
+    internal static bool HasAnnounced { get; private set; }
+
     /// <summary>Whether the program is to exit instead of waiting.</summary>
     internal static bool IsDetached => Environment.GetEnvironmentVariable(ModeVariable) == DetachMode;
 
@@ -86,6 +89,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     internal static async Task AnnounceAsync(
         FrozenCampaign frozen, IReadOnlyList<string> warnings, CancellationToken cancellationToken)
     {
+        HasAnnounced = true;
         if (Environment.GetEnvironmentVariable(PipeVariable) is { Length: > 0 } pipe)
         {
             try

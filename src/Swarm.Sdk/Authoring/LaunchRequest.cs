@@ -18,6 +18,18 @@ internal sealed record LaunchRequest
     /// <summary>The program's arguments, without the options for pipelines.</summary>
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
+    /// <summary>The arguments as the program gets them.</summary>
+    public IReadOnlyList<string> ProgramArguments { get; set; } = [];
+
+    /// <summary>The full path of the campaign file or project.</summary>
+    public string ProgramFile { get; set; } = "";
+
+    /// <summary>Whether the campaign becomes the template of a trigger.</summary>
+    public bool IsForTrigger { get; set; }
+
+    /// <summary>What the program needs besides if an agent runs it; else null.</summary>
+    public HostedLaunch? Hosted { get; set; }
+
     /// <summary>The command's own options that follow the file, where a parameter may have been meant.</summary>
     public IReadOnlyList<string> CommandOptions { get; set; } = [];
 

@@ -118,11 +118,13 @@ internal sealed class OpenDraft
     private static ActivitySpec EssenceOf(ActivitySpec activity)
     {
         CallKey? key = CallKey.Of(activity);
-        return (key is null ? activity : CallKey.RestOf(activity)) with
+        ActivitySpec rest = key is null ? activity : CallKey.RestOf(activity);
+        return rest with
         {
             Arguments = key is null ? activity.Arguments : [key.Values, key.Code],
             Expansion = activity.Expansion is { } block
                 ? block with { Body = In(block.Body), Otherwise = In(block.Otherwise) } : null,
+            Inputs = [.. rest.Inputs.Where(IsEssential)],
             Resources = Resources.OneCore,
             Retries = 0,
             RetryPolicy = null,
@@ -133,6 +135,9 @@ internal sealed class OpenDraft
             Priority = 0,
             IsForced = false,
         };
+
+        // The files of a program in the swarm have other times at each host.
+        static bool IsEssential(ActivityInput input) => input.Name != EngineProjects.TimesFile;
 
         static SubCampaign? In(SubCampaign? body) =>
             body is null ? null : body with { Activities = [.. body.Activities.Select(EssenceOf)] };

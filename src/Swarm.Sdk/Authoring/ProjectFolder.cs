@@ -23,6 +23,7 @@ internal sealed class ProjectFolder
     private readonly string _root;
     private readonly string _campaign;
     private readonly string? _results;
+    private readonly int _maxFiles;
     private readonly HashSet<string> _own;
     private readonly List<string> _files = [];
     private readonly List<string> _behind = [];
@@ -30,13 +31,19 @@ internal sealed class ProjectFolder
     private readonly StringBuilder _times = new();
     private long _sizeBytes;
     private string? _emptyFile;
+    private (string File, string Path)?[]? _outside;
     private bool _isAnnounced;
 
+    /// <param name="root">The folder.</param>
+    /// <param name="campaign">The campaign.</param>
+    /// <param name="without">The names of further entries of that folder that stay behind.</param>
+    /// <param name="maxFiles">After more files than this, the rest is not examined.</param>
     /// <exception cref="IOException">A folder cannot be read.</exception>
-    internal ProjectFolder(string root, Campaign campaign)
+    internal ProjectFolder(string root, Campaign campaign, string[]? without = null, int maxFiles = int.MaxValue)
     {
-        (_root, _campaign) = (root, campaign.Name);
+        (_root, _campaign, _maxFiles) = (root, campaign.Name, maxFiles);
         _own = File.Exists(campaign.File) ? [RealPaths.Of(Path.GetFullPath(campaign.File))] : [];
+        _own.UnionWith((without ?? []).Select(name => Path.Combine(RealPaths.Of(root), name)));
         _results = campaign.Launch.Results is { } results ? RealPaths.Of(results) : null;
         if (_results is not null)
         {
@@ -44,12 +51,12 @@ internal sealed class ProjectFolder
         }
 
         Inputs = [.. Choose("", []).Parts];
-        Warning = OutsidePaths.FindIn(root, _files) is not var (file, path) ? null
-            : $"the project's file '{Printable.Of(file, 100)}' names '{Printable.Of(path, 300)}', which is not sent, "
-                + "and --resume does not notice its changes; name it by a relative path to a link in the project";
     }
 
     internal IReadOnlyList<Input> Inputs { get; }
+
+    /// <summary>How many files those have, and their size.</summary>
+    internal (int Files, long Bytes) Size => (_files.Count, _sizeBytes);
 
     /// <summary>What Snakemake decides by whether an output is up to date: the files' times and its records.</summary>
     internal IReadOnlyList<Input> History => field ??=
@@ -61,7 +68,9 @@ internal sealed class ProjectFolder
     ];
 
     /// <summary>The warning about data outside the folder; null if there is none.</summary>
-    internal string? Warning { get; }
+    internal string? Warning => (_outside ??= [OutsidePaths.FindIn(_root, _files)])[0] is not var (file, path) ? null
+        : $"the project's file '{Printable.Of(file, 100)}' names '{Printable.Of(path, 300)}', which is not sent, "
+            + "and --resume does not notice its changes; name it by a relative path to a link in the project";
 
     /// <summary>Whether a path is in a project, also through a link, so that its engine may replace the file.</summary>
     /// <param name="root">The project's folder, without links; null for an activity that runs no project.</param>
@@ -102,7 +111,7 @@ internal sealed class ProjectFolder
         List<Input> parts = [];
         bool isWhole = _results is null || !RefPath.IsWithin(_results, real);
         bool hasHidden = false;
-        foreach (string entry in entries)
+        foreach (string entry in entries.TakeWhile(_ => _files.Count <= _maxFiles))
         {
             string name = RefPath.Join(folder, Path.GetFileName(entry));
             string target = new FileInfo(entry).LinkTarget is null ? entry : RealPaths.Of(entry);

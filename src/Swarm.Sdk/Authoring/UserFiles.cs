@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
@@ -8,18 +10,33 @@ internal static class UserFiles
 {
     internal const string Folder = UserPaths.Folder;
 
-    internal static string ReferenceTo(string fullPath) => Folder + fullPath;
+    /// <summary>The same for the files of a program that the swarm runs. It may change them before a step gets them.</summary>
+    internal const string ProgramFolder = ".swarm-program";
+
+    /// <summary>In such a program, the folder that stands for the root of the submitting machine; else empty.</summary>
+    internal static string Root { get; set; } = "";
+
+    /// <summary>Collects the files that a program names until it is handed to the swarm; null in any other.</summary>
+    internal static ConcurrentDictionary<string, bool>? Named { get; } =
+        CampaignNotice.IsDetached || LaunchRequest.OfProcess.IsForTrigger ? [] : null;
+
+    internal static string ReferenceTo(string fullPath) => Folder + InRoot(fullPath)[Root.Length..];
 
     /// <summary>The full path that a bundled path means; null if it is beside the campaign file.</summary>
     internal static string? PathOf(string bundled) =>
-        RefPath.IsWithin(bundled, Folder) ? bundled[Folder.Length..] : null;
+        RefPath.IsWithin(bundled, Folder) ? Root + bundled[Folder.Length..]
+        : RefPath.IsWithin(bundled, ProgramFolder) ? bundled[ProgramFolder.Length..] : null;
+
+    /// <summary>Where this process finds a full path of the submitting machine.</summary>
+    internal static string InRoot(string path) =>
+        Root.Length == 0 || !Path.IsPathRooted(path) || RefPath.IsWithin(path, Root) ? path : Root + path;
 
     /// <summary>The full path of what a user typed. Sheets and files of parameters have no shell to expand '~'.</summary>
     internal static string FullPathOf(string path, string folder)
     {
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         string expanded = path is ['~', '/', ..] && home.Length > 0 ? home + path[1..] : path;
-        string full = Path.Combine(folder, expanded.Replace('\0', '\uFFFD'));
+        string full = InRoot(Path.Combine(folder, expanded.Replace('\0', '\uFFFD')));
 
         // After a link to a folder, '..' leads to the parent of its target.
         string resolved = Path.GetPathRoot(full) ?? "";
@@ -29,6 +46,7 @@ internal static class UserFiles
                 ? Path.GetDirectoryName(RealPaths.Of(resolved)) ?? resolved : Path.Combine(resolved, segment);
         }
 
+        Named?.TryAdd(resolved, true);
         return resolved;
     }
 

@@ -24,20 +24,32 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
     internal static async Task<Opening> OfAsync(Campaign campaign, SwarmClient? given)
     {
         (CampaignId id, bool mayExist) = ChooseId(campaign);
-        campaign.MapActivities = await MapWidth.ChooseAsync(campaign, given, default, id).ConfigureAwait(false);
+        bool isHandedOver = Handover.IsRequestedFor(campaign);
+        campaign.Launch.IsLocal &= !isHandedOver;
+        campaign.MapActivities = campaign.Launch.Hosted?.MapActivities
+            ?? await MapWidth.ChooseAsync(campaign, given, default, id).ConfigureAwait(false);
         OpenDraft draft = new(campaign, id);
         FrozenCampaign frozen = await draft.FreezeAsync(given).ConfigureAwait(false);
-        await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
-        if (CampaignNotice.IsDetached)
+        if (campaign.Launch.IsForTrigger)
         {
-            throw new SwarmException(
-                ErrorCode.CampaignInvalid,
-                "The program awaits a step, so it must keep running to add the next ones. Leave out --detach.");
+            frozen = await new Handover(campaign, frozen).FreezeAsync().ConfigureAwait(false);
+            Handover.Announce(frozen);
         }
 
+        await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
         SwarmClient client = given ?? SwarmClient.Connect();
-        V1.ProgramPage? recorded =
-            mayExist ? await new ProgramClient(client, id).ReadAsync(false, default).ConfigureAwait(false) : null;
+        V1.ProgramPage? recorded = mayExist ? await ReadAsync(client, id).ConfigureAwait(false) : null;
+        if (recorded is not null)
+        {
+            RequireContinuable(id, campaign.Name, recorded, isHandedOver);
+        }
+
+        if (isHandedOver)
+        {
+            await new Handover(campaign, frozen).SendAsync(client, recorded).ConfigureAwait(false);
+            CampaignNotice.ExitIfDetached();
+        }
+
         CampaignAppend last = new(id, recorded?.Appends ?? 0, Random.Shared.NextInt64(1, long.MaxValue));
         frozen = frozen with { Writer = last.Writer };
         IReadOnlyList<string> warnings = frozen.Warnings;
@@ -47,7 +59,6 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         }
         else
         {
-            RequireContinuable(id, campaign.Name, recorded);
             await CampaignNotice.AnnounceAsync(frozen, warnings, default).ConfigureAwait(false);
         }
 
@@ -58,9 +69,21 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         };
     }
 
+    private static Task<V1.ProgramPage?> ReadAsync(SwarmClient client, CampaignId id)
+    {
+        ProgramClient program = new(client, id);
+        return HostedProgram.IsRunning
+            ? program.PersistAsync(token => program.ReadAsync(false, token), default) : program.ReadAsync(false, default);
+    }
+
     // The id of a program's first campaign continues the later ones too.
     private static (CampaignId Id, bool MayExist) ChooseId(Campaign campaign)
     {
+        if (HostedProgram.IsRunning)
+        {
+            HostedProgram.RequireOnlyCampaign();
+        }
+
         string? given = CampaignFreezer.FixedIdOf(campaign);
         if (!CampaignId.TryParse(given ?? CampaignId.New().Text, out CampaignId id))
         {
@@ -80,10 +103,15 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         static string LaterId((string Id, int Count) of) => $"{of.Id[..Math.Min(of.Id.Length, 56)]}-{of.Count}";
     }
 
-    private static void RequireContinuable(CampaignId id, string name, V1.ProgramPage recorded)
+    private static void RequireContinuable(CampaignId id, string name, V1.ProgramPage recorded, bool isHandedOver)
     {
-        string? problem = recorded.Name != name || recorded.State == V1.ProgramState.None
+        // In a trigger, the name may have the date.
+        bool isHosted = HostedProgram.IsRunning;
+        string? problem = (recorded.Name != name && !isHosted) || recorded.State == V1.ProgramState.None
                 ? "belongs to another program. Use another id"
+            : recorded is { InSwarm: true, State: V1.ProgramState.Running or V1.ProgramState.Absent }
+                && !isHosted && !isHandedOver
+                ? $"has its program in the swarm. Follow it with 'swarm campaign watch {id}'"
             : recorded.State is V1.ProgramState.Failed or V1.ProgramState.Canceled
                 ? $"{(recorded.State == V1.ProgramState.Failed ? "has failed" : "was canceled")}, and cannot be "
                     + $"continued. Run the file with --resume {id} in place of --id, which reuses its completed steps"

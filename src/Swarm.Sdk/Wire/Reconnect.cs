@@ -23,9 +23,12 @@ internal sealed class Reconnect(TimeProvider time, long? began = null)
     /// <summary>The shortest wait for an agent.</summary>
     internal static TimeSpan MinLimit => TimeSpan.FromMinutes(2);
 
+    /// <summary>Whether an agent runs this process, and ends it if it is no longer wanted.</summary>
+    internal static bool IsSupervised { get; set; }
+
     /// <summary>How long the current outage may last.</summary>
-    internal TimeSpan Limit =>
-        TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, MinLimit.Ticks, s_maxLimit.Ticks));
+    internal TimeSpan Limit => IsSupervised ? s_maxLimit
+        : new(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, MinLimit.Ticks, s_maxLimit.Ticks));
 
     /// <summary>Begins the wait anew, because there is progress, or reason to expect it.</summary>
     internal void Restart() => _lostAt = time.GetTimestamp();

@@ -15,7 +15,12 @@ internal sealed class CallerShell(AgentOptions options, CampaignPaths paths)
         string? ValueOf(string name) =>
             variables.FirstOrDefault(one => one.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];
 
-        paths.Set(graph.Id, ValueOf("PATH"));
+        // A program that the swarm runs has no shell, and an append of files names none.
+        if (ValueOf("PATH") is var path && (path is not null || !graph.Settings.IsOpen))
+        {
+            paths.Set(graph.Id, path);
+        }
+
         IEnumerable<ActivitySpec> activities = graph.Latest.SelectMany(activity => activity.WithBodies());
         string[] dropped =
         [

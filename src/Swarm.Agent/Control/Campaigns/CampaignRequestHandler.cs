@@ -170,7 +170,7 @@ internal sealed class CampaignRequestHandler(
     }
 
     internal async Task<V1.RetryCampaignReply> RetryAsync(
-        V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+        V1.RetryCampaignRequest request, CampaignOwner caller, RunOrder? program, CancellationToken cancellationToken)
     {
         (CampaignId id, int[] chosen) = await reader.QueryAsync(
             (core, _) =>
@@ -198,10 +198,11 @@ internal sealed class CampaignRequestHandler(
             },
             cancellationToken);
         (LostOutput[] lost, string warning) = await losses.FindAsync(id, chosen, cancellationToken);
-        int Count(CoreQueries queries) => CampaignSelector.Campaign(queries, id.Text).CountRetried(chosen, lost);
+        int Count(CoreQueries queries) => CampaignSelector.Campaign(queries, id.Text).CountRetried(
+            program is null ? chosen : [-1], lost);
         int retried = await reader.QueryAsync((core, _) => Count(core.Queries), cancellationToken);
         bool isRetried = retried > 0 && await submissions.RequestAsync(
-            new LogEntry.CampaignRetried(id, chosen) { Lost = lost },
+            new LogEntry.CampaignRetried(id, chosen) { Lost = lost, Attempt = program?.Attempt },
             request.Order,
             queries => Count(queries) == 0,
             why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {id} was not retried: {why}"),

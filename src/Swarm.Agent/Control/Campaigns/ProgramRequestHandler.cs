@@ -20,18 +20,15 @@ internal sealed class ProgramRequestHandler(
     /// <param name="hosted">The attempt at this agent that runs the program; null if the owner has signed.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     internal async Task<V1.AppendReply> AppendAsync(
-        V1.AppendRequest request,
-        CampaignOwner caller,
-        (CampaignId Campaign, Attempt Attempt)? hosted,
-        CancellationToken cancellationToken)
+        V1.AppendRequest request, CampaignOwner caller, RunOrder? hosted, CancellationToken cancellationToken)
     {
         LogEntry.CampaignAppended entry = Decode(request.AppendDigest is { } digest
             ? await submissions.ReadUploadAsync(ModelCodec.Decode(digest), caller, cancellationToken)
             : request.Append.Memory);
         CampaignAppend append = entry.Append;
-        if (hosted is { } own && own.Campaign != append.Campaign)
+        if (hosted?.Activity.Campaign is { } own && own != append.Campaign)
         {
-            throw new SwarmException(ErrorCode.NotAllowed, $"the program of {own.Campaign} can add only to that one");
+            throw new SwarmException(ErrorCode.NotAllowed, $"the program of {own} can add only to that campaign");
         }
 
         // The append before may have gone to another agent.
@@ -53,12 +50,12 @@ internal sealed class ProgramRequestHandler(
             Require(graph);
             warnings = await submissions.PrepareAsync(
                 new CampaignDocument(entry.Bytes, entry.Body, graph) { Owner = owner },
-                new V1.SubmitRequest { ShellVariables = { request.ShellVariables } },
+                new V1.SubmitRequest { ShellVariables = { hosted is null ? request.ShellVariables : [] } },
                 cancellationToken);
         }
 
         entry = hosted is null ? entry with { Requester = submissions.Authenticate(entry.SignedText, request.Order) }
-            : entry with { Attempt = hosted.Value.Attempt };
+            : entry with { Attempt = hosted.Attempt };
         return await submissions.AppendAsync(entry, cancellationToken) is { } reason && await reader.QueryAsync(
             (core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken) is not null
                 ? throw new SwarmException(ErrorCode.CampaignInvalid, $"the steps were not added: {reason}")
@@ -151,7 +148,13 @@ internal sealed class ProgramRequestHandler(
     {
         MetadataLimits.Require(grown);
         settings.Require(grown);
-        if (WebhookAddress.ProblemsIn(grown.Latest.SelectMany(one => one.WithBodies())).ToList() is [_, ..] problems)
+        List<CampaignProblem> problems =
+        [
+            .. WebhookAddress.ProblemsIn(grown.Latest.SelectMany(one => one.WithBodies())),
+            .. grown.Latest.Where(one => TriggerInputs.In([one]).Any()).Take(1).Select(
+                one => new CampaignProblem(one.Name, "it reads the files of a trigger", Appender.TriggerRemedy)),
+        ];
+        if (problems.Count > 0)
         {
             throw new CampaignInvalidException(problems);
         }

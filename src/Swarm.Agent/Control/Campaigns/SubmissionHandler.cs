@@ -133,7 +133,8 @@ internal sealed class SubmissionHandler(
         Func<string, SwarmException> failure,
         CancellationToken cancellationToken)
     {
-        LogEntry entry = request with { Requester = Authenticate(request.SignedText, signed) };
+        LogEntry entry = request is LogEntry.CampaignRetried { Attempt: not null } ? request
+            : request with { Requester = Authenticate(request.SignedText, signed) };
         if (await AppendAsync(entry, cancellationToken) is not { } reason)
         {
             return true;

@@ -39,7 +39,8 @@ internal static class Unplaceable
 
     private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
         ? []
-        : activity.WithBodies().Skip(1).Select(nested => nested with { GeneratedBy = activity.Name });
+        : activity.WithBodies().Skip(1).Select(
+            nested => nested with { GeneratedBy = activity.Name, Append = activity.Append });
 
     private static string? GetRefusals(CampaignGraph graph, CampaignOwner owner, ActivitySpec spec, CoreQueries queries)
     {
@@ -47,7 +48,8 @@ internal static class Unplaceable
         ActivitySpec here =
             members.Any(member => member.Capabilities.Workers is not null) ? KeptData.Marked(graph, spec) : spec;
         if (members.Any(member => queries.GetRefusalReason(member, owner, here) is null)
-            || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null))
+            || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null)
+            || (spec.Append > 0 && MayReturn(owner, here, queries)))
         {
             return null;
         }
@@ -69,6 +71,11 @@ internal static class Unplaceable
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
                 .Take(MaxProblems)) + RemedyFor(graph, spec, queries);
     }
+
+    // A running program must outlast the restart of an instrument's host, as a step that was submitted before does.
+    private static bool MayReturn(CampaignOwner owner, ActivitySpec spec, CoreQueries queries) =>
+        queries.Departures.Select(gone => gone.Member).Any(one => one.Capabilities.EndsMicros == 0
+            && one.Capabilities.CanRun(one.Agent, owner, spec) && queries.GetEvictionReason(one.Agent) is null);
 
     private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {

@@ -144,6 +144,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Takes hold of an attempt's worker, and returns null if that has left.</summary>
     internal Func<RunOrder, IWorkerLease?>? LeaseWorker { get; init; }
 
+    /// <inheritdoc cref="AttemptServices.ServeProgram"/>
+    internal Func<RunOrder, string, CancellationToken, Task>? ServeProgram { get; init; }
+
     /// <summary>Compares destinations with those of other agents' activities; null if there are none.</summary>
     internal DestinationGuard? Destinations { get; init; }
 
@@ -163,7 +166,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private AttemptServices Services => field ??= new(
         _agent, _mailbox, _plugins, _processes, _keepers, _records, _mounts, _environment, _software, _staging,
         _digests, _staging.Fabric.ReplicatorFor(CheckpointPeers), Destinations,
-        [.. HiddenPaths, _staging.Fabric.Folders.Root], HasUntriedAgent, CheckGenerated, ConfirmHeld, _time, _logger);
+        [.. HiddenPaths, _staging.Fabric.Folders.Root], HasUntriedAgent, CheckGenerated, ConfirmHeld, _time, _logger)
+    {
+        ServeProgram = ServeProgram,
+    };
 
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)

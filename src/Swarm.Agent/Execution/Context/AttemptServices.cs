@@ -41,6 +41,9 @@ internal sealed record AttemptServices(
     TimeProvider Time,
     ILogger Logger)
 {
+    /// <summary>Serves the socket of a campaign's program in a folder until it is canceled; null if none can.</summary>
+    internal Func<RunOrder, string, CancellationToken, Task>? ServeProgram { get; init; }
+
     internal DiskNeeds DiskNeeds { get; } = new(Time);
 
     internal DataFabric Fabric => Staging.Fabric;

@@ -27,7 +27,9 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
         // On a shared file system, a reader makes the writer flush its cache.
         bool hashesEarly = staged.Workspace.HasOutputs && !Services.Fabric.Folders.FileSystem.MayBeShared
             && !(attempt.Spec.Outputs.Count == 1 && FilelessCalls.MayAnswer(attempt.Spec));
-        PluginOutcome? outcome = await session.CallAsync(request with { HashesEarly = hashesEarly }, cancellationToken);
+        request = request with { HashesEarly = hashesEarly };
+        PluginOutcome? outcome = attempt.Spec.Steers is null
+            ? await session.CallAsync(request, cancellationToken) : await CallProgramAsync(request, cancellationToken);
         return programs.Interruption is { } why
             ? new(staged, new ActivityOutcome.Released(ErrorCode.JobLost, $"agent '{Services.Agent}': {why}"))
             : session.Evaluate(outcome!, staged, programs);
@@ -46,6 +48,22 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
 
         await earlier.CancelAsync();
         return null;
+    }
+
+    private async Task<PluginOutcome?> CallProgramAsync(PluginRequest request, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource ended = new();
+        Task channel = Services.ServeProgram?.Invoke(attempt.Order, attempt.Workspace.Root, ended.Token)
+            ?? Task.CompletedTask;
+        try
+        {
+            return await session.CallAsync(request, cancellationToken);
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await channel;
+        }
     }
 
     private LocalPrograms ProgramsOf(ProgramSetup setup, KeptGroup? found = null) =>

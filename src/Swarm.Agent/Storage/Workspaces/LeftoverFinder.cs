@@ -86,7 +86,7 @@ internal sealed class LeftoverFinder(Workspace workspace)
             .. (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below)),
             workspace.PathOf(ActivityContext.ElementsFile),
         ];
-        if (Spec.Plugin == FunctionCalls.Plugin && !FunctionCalls.IsCall(Spec))
+        if (Spec.Plugin == FunctionCalls.Plugin && !FunctionCalls.IsCall(Spec) && !ProgramActivity.Is(Spec))
         {
             paths.UnionWith([workspace.PathOf(ReturnValue), Path.Combine(workspace.OutputDir, ReturnValue)]);
         }

@@ -3,12 +3,12 @@ using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core.Local.Runs;
 
-/// <summary>Interrupts the runs of a draining agent that can continue elsewhere from a checkpoint, each once.</summary>
+/// <summary>Interrupts the runs of a draining agent that can continue elsewhere, each once.</summary>
 internal sealed class Preemption
 {
     private HashSet<(ActivityId, Attempt)> _preempted = [];
 
-    /// <summary>Preempts the started runs that have a checkpoint policy.</summary>
+    /// <summary>Preempts the started runs that have a checkpoint policy, or are the program of their campaign.</summary>
     internal void Work(LocalRunQueue runs, CampaignLedger ledger, Outbox outbox)
     {
         HashSet<(ActivityId, Attempt)> held = [];
@@ -16,7 +16,8 @@ internal sealed class Preemption
         {
             CampaignRecord campaign = ledger.Find(activity.Campaign)!;
             if (state != ActivityState.Assigned && campaign.HasControls
-                && campaign.Spec(activity.Index).Checkpoint is not null && !campaign.IsReuseCheck(activity.Index)
+                && campaign.Spec(activity.Index) is not { Checkpoint: null, Steers: null }
+                && !campaign.IsReuseCheck(activity.Index)
                 && held.Add((activity, attempt)) && !_preempted.Contains((activity, attempt)))
             {
                 outbox.Add(new Effect.Preempt(activity, attempt));

@@ -125,18 +125,21 @@ internal sealed partial class CampaignLedger
     }
 
     // An operator may stop another user's work, but not add to it in that user's name.
-    private string? GetWriterProblem(CampaignRecord campaign, AgentId author, LogEntry.CampaignAppended entry)
-    {
-        int hosted = campaign.Graph.Program;
-        return entry.Attempt is { } attempt
-            ? hosted >= 0 && campaign.Activities[hosted].Holder is var holder && holder.Agent == author
-                && IsOpen(IdOf(campaign, hosted), attempt, holder, out _)
-                    ? null : "its author does not run the campaign's program"
-            : hosted >= 0 ? "the swarm runs the campaign's program"
-            : entry.Requester != Requester.Local && entry.Requester.User.Name != campaign.Owner.Name
-                ? "only the owner of a campaign may add to it"
-            : CampaignPermissions.GetRefusalReason(entry.Requester.User, campaign.Owner, "add to it");
-    }
+    private string? GetWriterProblem(CampaignRecord campaign, AgentId author, LogEntry.CampaignAppended entry) =>
+        entry.Attempt is { } attempt ? GetHostProblem(campaign, author, attempt)
+        : campaign.Graph.Program >= 0 ? "the swarm runs the campaign's program"
+        : entry.Requester != Requester.Local && entry.Requester.User.Name != campaign.Owner.Name
+            ? "only the owner of a campaign may add to it"
+        : CampaignPermissions.GetRefusalReason(entry.Requester.User, campaign.Owner, "add to it");
+
+    private string? GetHostProblem(CampaignRecord campaign, AgentId author, Attempt attempt) =>
+        campaign.Graph.Program is >= 0 and int hosted && campaign.Activities[hosted].Holder is var holder
+        && holder.Agent == author && IsOpen(IdOf(campaign, hosted), attempt, holder, out _)
+            ? null : "its author does not run the campaign's program";
+
+    // A program that fails by itself closes its campaign first.
+    private static bool IsKilledProgram(CampaignRecord campaign, int index, ErrorCode code) =>
+        index == campaign.Graph.Program && campaign.IsOpen && code == ErrorCode.Signal;
 
     private bool TryGrow(CampaignRecord campaign, LogEntry.CampaignAppended entry, string site, ApplyResult applied)
     {
@@ -146,7 +149,8 @@ internal sealed partial class CampaignLedger
             return true;
         }
 
-        if (campaign.Program!.SizeBytes + entry.SizeBytes > Appender.MaxBytes)
+        long sizeBytes = entry.SizeBytes + Appender.SizeOfFiring(campaign.Graph, append);
+        if (campaign.Program!.SizeBytes + sizeBytes > Appender.MaxBytes)
         {
             applied.IgnoreReason =
                 $"the steps of an open campaign may have {Appender.MaxBytes >> 20} MiB; {Appender.LimitRemedy}";
@@ -163,8 +167,15 @@ internal sealed partial class CampaignLedger
             return false;
         }
 
-        campaign.Program.SizeBytes += entry.SizeBytes;
+        campaign.Program.SizeBytes += sizeBytes;
         applied.Grown.Add(campaign);
+        if (entry.Attempt is not null && append.Activities.Count > 0)
+        {
+            // A program that makes progress may outlast any number of hosts.
+            campaign.Activities[campaign.Graph.Program].Releases = 0;
+            _losses.Forget(campaign, campaign.Graph.Program);
+        }
+
         return true;
     }
 

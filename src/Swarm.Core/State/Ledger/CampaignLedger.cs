@@ -283,25 +283,28 @@ internal sealed partial class CampaignLedger
     }
 
     /// <summary>Applies a retry request.</summary>
-    internal void Retry(LogEntry.CampaignRetried retried, ApplyResult applied)
+    internal void Retry(AgentId author, LogEntry.CampaignRetried retried, ApplyResult applied)
     {
         CampaignRecord? campaign = Find(retried.Campaign);
         SortedSet<int> lost = campaign is null || !ReportsLosses(retried)
             ? [] : RetrySelector.LostIn(campaign, retried.Lost, _protocol);
-        SortedSet<int> chosen = campaign is null ? [] : RetrySelector.Of(campaign, retried.Activities, lost);
+        Attempt? hosted = campaign?.Program is null ? null : retried.Attempt;
+        SortedSet<int> chosen =
+            campaign is null ? [] : RetrySelector.Of(campaign, hosted is null ? retried.Activities : [-1], lost);
         if (chosen.Count == 0)
         {
             applied.IgnoreReason = "there is nothing to retry";
             return;
         }
 
-        applied.IgnoreReason = campaign!.AcceptRequest(retried.Requester, "retry it");
+        applied.IgnoreReason = hosted is { } attempt ? GetHostProblem(campaign!, author, attempt)
+            : campaign!.AcceptRequest(retried.Requester, "retry it");
         if (applied.IgnoreReason is not null)
         {
             return;
         }
 
-        campaign.State = ActivityState.Running;
+        campaign!.State = ActivityState.Running;
         campaign.EndedMicros = 0;
         campaign.RootCause = -1;
         campaign.RootCauseMessage = "";
@@ -716,6 +719,7 @@ internal sealed partial class CampaignLedger
         campaign.MarkFailedAt(index, record.Holder.Agent);
         applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
         if (CountFailure(campaign, index, failed) || failed.Code.IsInfrastructure()
+            || IsKilledProgram(campaign, index, failed.Code)
             || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
         {
             Requeue(campaign, index, ChangeReason.Of(failed), applied);

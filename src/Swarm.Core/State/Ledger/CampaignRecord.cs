@@ -252,6 +252,9 @@ internal sealed partial class CampaignRecord
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
         spec = WebhookFacts.AddTo(this, spec);
         spec = MissingInputs.Without(this, index, spec);
+
+        // On an agent with one core, its steps could never start beside it.
+        spec = index == Graph.Program ? spec with { Resources = spec.Resources with { MilliCores = 0 } } : spec;
         spec = Reuse.RerunReason(index) == ReuseFinder.StillForced ? spec with { IsForced = true } : spec;
         RunOrder order = new(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
         {

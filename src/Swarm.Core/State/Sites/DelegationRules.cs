@@ -11,7 +11,7 @@ internal static class DelegationRules
         CampaignGraph graph, CampaignOwner owner, ActivitySpec activity, string site) =>
         owner.Site is not null ? "work that another site delegated is not passed on"
         : graph.Settings.StaysAtSite ? "its campaign stays at this site"
-        : activity.StaysAtSite ? "it stays at this site"
+        : activity.StaysAtSite || activity.Steers is not null ? "it stays at this site"
         : activity.Copies > 1 ? "the copies of its outputs are made only at this site"
         : activity.Placement.Site is { } other && other != site ? $"it is placed on '{activity.Placement}'"
         : activity is not { Plugin: not Expansion.Plugin, Hook: null, NeedsApproval: false }

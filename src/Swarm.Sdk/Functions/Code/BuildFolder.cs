@@ -64,7 +64,8 @@ internal sealed class BuildFolder
     /// <summary>The paths of the files that <c>deps.json</c> does not list, such as the data of packages.</summary>
     internal IEnumerable<string> FindContent()
     {
-        HashSet<string> skipped = [_name, $"{_name}.deps.json", $"{_name}.runtimeconfig.json", SdkFolder, "publish"];
+        HashSet<string> skipped =
+            [_name, $"{_name}.deps.json", $"{_name}.runtimeconfig.json", SdkFolder, "publish", LocalZone.RulesFile];
         foreach (string path in _libraries.SelectMany(library => PathsOf(library, s_sections)))
         {
             skipped.UnionWith([path, Path.ChangeExtension(path, ".pdb"), Path.ChangeExtension(path, ".xml")]);

@@ -14,7 +14,10 @@ internal sealed class LocalZone
 
     private static bool s_isAdopted;
 
-    private readonly string _name = TimeZoneInfo.Local.Id;
+    // What a program that the swarm runs has brought. The rules of its hosts may differ from each other.
+    private static (string Name, string File)? s_brought;
+
+    private readonly string _name = s_brought?.Name ?? TimeZoneInfo.Local.Id;
     private readonly Input[] _rules = BundleRules();
 
     /// <summary>The bundled name of the zone's rules, which is a digest; empty if none are sent.</summary>
@@ -36,6 +39,13 @@ internal sealed class LocalZone
         s_isAdopted = true;
     }
 
+    /// <summary>The same for a campaign's program, which passes them on to its calls.</summary>
+    internal static void AdoptForProgram(string folder)
+    {
+        s_brought = (Environment.GetEnvironmentVariable(Variable) ?? "UTC", Path.Combine(folder, Rules));
+        Adopt(folder);
+    }
+
     /// <summary>Sets the zone of a call, unless its step has chosen one.</summary>
     internal void AddTo(Activity call)
     {
@@ -48,7 +58,7 @@ internal sealed class LocalZone
     // A host takes a zone that it does not know for UTC, which therefore needs no file.
     private static Input[] BundleRules()
     {
-        string file = Path.Combine(
+        string file = s_brought?.File ?? Path.Combine(
             Environment.GetEnvironmentVariable("TZDIR") ?? "/usr/share/zoneinfo",
             Environment.GetEnvironmentVariable(Variable)?.TrimStart(':') ?? "/etc/localtime");
         return TimeZoneInfo.Local.HasSameRules(TimeZoneInfo.Utc) || !File.Exists(file)

@@ -1,0 +1,73 @@
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>Makes the bounds that the owner signs for a program in the swarm, and says what they allow.</summary>
+internal static class SignedBounds
+{
+    private const int MaxShown = 8;
+
+    private static readonly string[] s_plugins = ["shell", "python", FunctionCalls.Plugin, "map", "transfer", "noop"];
+
+    /// <summary>The campaign's <see cref="DetachedProgram"/>, with what its first steps show to be needed.</summary>
+    internal static ProgramBounds Of(Campaign campaign, CampaignGraph first)
+    {
+        DetachedProgram given = campaign.Detached;
+        ActivitySpec[] steps = [.. first.Activities.SelectMany(one => one.WithBodies())];
+        IEnumerable<DataRef> used = steps.SelectMany(step => step.Inputs
+            .Where(input => !TriggerInputs.IsPlaceholder(input)).SelectMany(input => input.Mirrors.Prepend(input.Ref))
+            .Concat(step.Outputs).Concat(new[] { step.WorkingDirectory, step.OutputDirectory }.OfType<DataRef>()));
+        ExpansionBounds activities = new()
+        {
+            Plugins = given.Plugins ??
+            [
+                .. s_plugins.Union(steps.Select(step => step.Plugin).Where(plugin => plugin != Expansion.Plugin))
+                    .Union(campaign.Launch.Pipeline.Profile.Select(entry => entry.By).OfType<string>()),
+            ],
+            Placements = given.Placements,
+            Data = [.. given.Data.Union(used.Where(data => data is DataRef.At or DataRef.Uri).Select(one => $"{one}"))],
+            MaxActivities = given.MaxActivities,
+        };
+        return new(activities, [.. given.Secrets.Union(steps.SelectMany(EnvironmentOptions.SecretsOf).Select(one => one.Name))])
+        {
+            Firing = [.. TriggerInputs.In(first).Select(input => ActivityInput.Of(input.Ref)).DistinctBy(one => one.Ref)],
+        };
+    }
+
+    /// <summary>Requires that they allow the first steps.</summary>
+    /// <exception cref="CampaignInvalidException">They are invalid, or do not.</exception>
+    internal static void Require(ActivitySpec program, CampaignGraph first)
+    {
+        ProblemList problems = new();
+        Appender.CheckPrograms([program], 1, problems);
+        if (!problems.IsEmpty)
+        {
+            throw new CampaignInvalidException(problems.Kept, problems.Unlisted);
+        }
+
+        ProgramBounds fired = program.Steers! with { Firing = [new(DataRef.Parse("agent://FILE"), "FILE")] };
+        Appender.Grow(
+            CampaignGraph.Create(first.Id, first.Name, [program with { Inputs = [], Steers = fired }], [], first.Settings),
+            new(first.Id, 1, 0) { Activities = first.Activities, Files = first.Files },
+            isSigned: false);
+    }
+
+    /// <summary>The lines that tell the owner what is signed.</summary>
+    internal static string Describe(ProgramBounds bounds, IEnumerable<CarriedFile> bundled)
+    {
+        CarriedFile[] files = [.. bundled.Where(file => !GeneratedFiles.Is(file.Path))];
+        return $"""
+            The swarm runs the program, with {files.Length} file(s) of yours ({ByteSizes.Format(files.Sum(one => one.SizeBytes))}). Its steps may have:
+              plugins     {List(bounds.Activities.Plugins, "none")}
+              placements  {List(bounds.Activities.Placements, "any")}
+              data        {List([.. bounds.Activities.Data.Select(DataRef.Redact)], "none but its files and outputs")}
+              secrets     {List(bounds.Secrets, "none")}
+              activities  {bounds.Activities.MaxActivities}
+            To change that, set c.Detached before the first await.
+            """;
+
+        static string List(IReadOnlyList<string> words, string otherwise) => words.Count == 0 ? otherwise
+            : string.Join(", ", words.Take(MaxShown).Select(word => Printable.Of(word, 200)))
+                + (words.Count > MaxShown ? $" and {words.Count - MaxShown} more" : "");
+    }
+}
