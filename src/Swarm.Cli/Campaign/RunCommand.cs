@@ -257,6 +257,7 @@ internal static class RunCommand
         CancellationToken cancellationToken)
     {
         context.Terminal.WriteMessage($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}.");
+        context.Terminal.WriteMessage(notice.Bounds);
         context.Terminal.Warn(notice.Warnings);
         if (options.IsDetached)
         {

@@ -99,6 +99,7 @@ internal static class AddCommand
             await LaunchRecorder.RecordAsync(new(graph, bytes, files), record, client, cancellationToken);
         (TriggerStatus trigger, IReadOnlyList<string> warnings) =
             await client.Triggers.AddAsync(settings, template, isUpdate: options.Source is null, cancellationToken);
+        context.Terminal.WriteMessage(notice.Bounds);
         context.Terminal.Warn([.. notice.Warnings, .. warnings]);
         context.Output.Write(TriggerReports.Of(trigger));
         return ExitCode.Done;

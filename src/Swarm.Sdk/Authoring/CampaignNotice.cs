@@ -36,6 +36,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>The number of this run of the program if the campaign is open; else 0.</summary>
     public long Writer { get; set; }
 
+    /// <summary>What its owner signs if the swarm runs the program, as lines of text; else empty.</summary>
+    public IReadOnlyList<string> Bounds { get; set; } = [];
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -143,6 +146,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         Functions = FunctionsOf(frozen.Graph.Activities.SelectMany(one => one.WithBodies())) is var share
             && share == FunctionShare.None && frozen.Graph.Settings.IsOpen ? FunctionShare.Some : share,
         Writer = frozen.Writer,
+        Bounds = frozen.Graph.Program < 0 ? [] : Steering.SignedBounds.Describe(frozen.Graph).Split('\n'),
     };
 
     // Joins, generators and no-ops only connect the others.

@@ -45,10 +45,6 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         return first with { Graph = graph, Bytes = CampaignBytes.Encode(graph), Files = frozen.Files };
     }
 
-    /// <summary>Tells the owner what is signed.</summary>
-    internal static void Announce(FrozenCampaign program) =>
-        Console.Error.WriteLine(SignedBounds.Describe(program.Graph.Bounds, program.Graph.Files));
-
     /// <summary>Submits the program, or adds it to its open campaign.</summary>
     /// <param name="client">The connection.</param>
     /// <param name="recorded">What an earlier run has added; null if the campaign is new.</param>
@@ -59,7 +55,6 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         if (recorded is null)
         {
             await RequirePlacesAsync(client).ConfigureAwait(false);
-            Announce(program);
             await Campaign.SendAsync(client, program, default).ConfigureAwait(false);
             return;
         }
@@ -70,7 +65,6 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         IReadOnlyList<string> warnings = [];
         if (!recorded.InSwarm && recorded.State != V1.ProgramState.Completed)
         {
-            Announce(program);
             LocalFile[] files = [.. program.Files.Where(file => !replay.Files.ContainsKey(file.Carried.Path))];
             CampaignAppend append = new(id, recorded.Appends + 1, Random.Shared.NextInt64(1, long.MaxValue))
             {

@@ -33,7 +33,6 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         if (campaign.Launch.IsForTrigger)
         {
             frozen = await new Handover(campaign, frozen).FreezeAsync().ConfigureAwait(false);
-            Handover.Announce(frozen);
         }
 
         await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);

@@ -53,11 +53,13 @@ internal static class SignedBounds
     }
 
     /// <summary>The lines that tell the owner what is signed.</summary>
-    internal static string Describe(ProgramBounds bounds, IEnumerable<CarriedFile> bundled)
+    internal static string Describe(CampaignGraph campaign)
     {
-        CarriedFile[] files = [.. bundled.Where(file => !GeneratedFiles.Is(file.Path))];
+        ProgramBounds bounds = campaign.Bounds;
+        CarriedFile[] files = [.. campaign.Files.Where(file => !GeneratedFiles.Is(file.Path))];
+        string size = ByteSizes.Format(files.Sum(one => one.SizeBytes));
         return $"""
-            The swarm runs the program, with {files.Length} file(s) of yours ({ByteSizes.Format(files.Sum(one => one.SizeBytes))}). Its steps may have:
+            The swarm runs the program, with {files.Length} file(s) of yours ({size}). Its steps may have:
               plugins     {List(bounds.Activities.Plugins, "none")}
               placements  {List(bounds.Activities.Placements, "any")}
               data        {List([.. bounds.Activities.Data.Select(DataRef.Redact)], "none but its files and outputs")}

@@ -55,6 +55,7 @@ internal sealed class TestHome : IAsyncDisposable
         string path = Path.Combine(Folder, name);
         if (content is not null)
         {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             System.IO.File.WriteAllText(path, content);
         }
 

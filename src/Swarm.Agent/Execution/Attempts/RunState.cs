@@ -18,7 +18,7 @@ internal sealed class RunState : IDisposable
     {
         _source = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Token = _source.Token;
-        _preemption = order.Spec.Checkpoint is null
+        _preemption = order.Spec is { Checkpoint: null, Steers: null }
             ? null : CancellationTokenSource.CreateLinkedTokenSource(Token);
         Interruption = _preemption?.Token ?? Token;
         Scope = new AttemptScope(order, services, Token);

@@ -1,0 +1,268 @@
+using System.IO.Compression;
+using Swarm.EndToEndTests.Colleagues;
+using Swarm.Sdk;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>A program that awaits its steps, after <c>--detach</c> or a trigger has handed it to the swarm.</summary>
+[Trait("Tier", "Full")]
+public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private const string Program = "campaign-program";
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task It_continues_with_its_files_after_its_host_its_process_and_a_drain_and_no_step_runs_twice()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddAsync("a", "--set", "cores=1");
+        await swarm.AddAsync("b", "--set", "tags.0=host");
+        await swarm.WaitForCommonViewAsync("a", "b");
+        swarm.Home.Script("job/measure.sh", $"{swarm.RecordExecution}; echo $(( $1 * 2 )) > \"$2\"");
+        swarm.Home.File("job/offset.txt", "100");
+        swarm.Home.File("start.txt", "1");
+        swarm.Home.File("job/c.cs", $$"""
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("loop") { Detached = new() { On = "tag:host" } };
+            File.WriteAllText("{{swarm.Home.File("pid")}}", $"{Environment.ProcessId}");
+            int value = await c.Step("first").Call(x => x, int.Parse(File.ReadAllText(args[0]))).On("a");
+            File.WriteAllText("job/offset.txt", "200");
+            var offset = new FileInfo("job/offset.txt");
+            for (int round = 0; round < 4; round++)
+            {
+                var gate = c.Step("gate", round).Bash($"until [ -e {{swarm.Home.Folder}}/gate{round} ]; do sleep 0.05; done");
+                var image = c.Step("measure", round).Run("./measure.sh", value, Out("image")).After(gate.On("a")).On("a");
+                value = int.Parse(await image.Output["image"].ReadTextAsync());
+            }
+            Console.WriteLine($"= {await c.Step("last").Call(x => x + int.Parse(File.ReadAllText(offset.FullName)), value)}");
+            """);
+
+        CommandResult detached = (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs", "start.txt")).AssertSuccess();
+        string id = detached.Output.Trim();
+        Assert.Matches(@"with 3 file\(s\) of yours(.|\n)*secrets +none", detached.Error);
+        Directory.Delete(swarm.Home.File("job"), recursive: true);
+
+        // The program outlives its agent, and must not add steps beside its successor.
+        await PassAsync(0);
+        await swarm.AddAsync("c", "--set", "tags.0=host");
+        await swarm["b"].KillAsync();
+        await WaitForAttemptAsync(2);
+        await PassAsync(1);
+        System.Diagnostics.Process.GetProcessById(int.Parse(File.ReadAllText(swarm.Home.File("pid")))).Kill();
+        await WaitForAttemptAsync(3);
+        await PassAsync(2);
+        await swarm["b"].StartAsync();
+        (await swarm.RunAsync("agent", "drain", "c")).AssertSuccess();
+        await WaitForAttemptAsync(4);
+        swarm.Open("gate3");
+
+        CampaignJson end = await swarm.WaitForEndAsync(id, "a");
+        Assert.Equal(("Completed", "b"), (end.State, end.AgentOf(Program)));
+        Assert.Equal([.. Enumerable.Range(0, 4).Select(round => $"measure-{round} 1 a")], swarm.Executions());
+        Assert.Contains("= 216", (await swarm.RunAsync("activity", "logs", id, Program)).AssertSuccess().Output);
+
+        async Task PassAsync(int round)
+        {
+            swarm.Open($"gate{round}");
+            await swarm.Queries.FollowAsync(id, "a", s_limit, change => change.Activity != $"gate-{round + 1}");
+        }
+
+        Task WaitForAttemptAsync(int attempt) => swarm.Queries.FollowAsync(
+            id, "a", s_limit, change => (change.Activity, change.Attempt, change.State) != (Program, attempt, Model.ActivityState.StagingIn)
+                && (change.Activity, change.Attempt, change.State) != (Program, attempt, Model.ActivityState.Running));
+    }
+
+    [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
+    [Trait("Run", "CI")]
+    public async Task In_a_sandbox_it_reaches_only_its_campaign_and_stays_within_its_bounds()
+    {
+        await using SharedFacility facility = await SharedFacility.StartAsync();
+        TestHome ann = facility["ann"];
+        facility.Write("open/table", "public");
+        facility.Write("other/table", "public too");
+        (await ann.RunAsync(["campaign", "run", "--id", "earlier", .. SharedFacility.Job("echo x")])).AssertSuccess();
+        ann.File("job/c.cs", """
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            var c = new Campaign("bounds") { Detached = new() { Data = ["store://open"] } };
+            c.Detached = args[0] == "early" ? c.Detached with { Plugins = ["shell"] } : c.Detached;
+            Console.WriteLine($"= {(await c.Step("large").Call(() => new string('x', 5000))).Length}");
+            using SwarmClient client = SwarmClient.Connect();
+            foreach (Func<Task> other in new Func<Task>[]
+            {
+                () => client.ShowCampaignAsync("earlier"), () => client.LocateAsync("earlier/work/out"),
+                () => client.LocateAsync("store://open/table"), () => client.CancelCampaignAsync("earlier", ""),
+            })
+            {
+                try { await other(); Console.WriteLine("= allowed"); }
+                catch (SwarmException refusal) { Console.WriteLine($"= {refusal.Code}"); }
+            }
+            Activity Copy(string from) => c.Step("copy", from).Bash($"cp {new Input($"store://{from}/table")} {Out("t")}");
+            Console.WriteLine($"= {await Copy("open").Output["t"].ReadTextAsync()}");
+            await (args[0] == "data" ? Copy("other") : c.Step("secret").Bash($"true").Secret("token")).WaitAsync();
+            """);
+
+        (await ann.RunAsync("campaign", "run", "--detach", "job/c.cs", "early"))
+            .AssertRefused(ExitCode.Usage, "add it to Plugins");
+        foreach ((string excess, string remedy) in new[] { ("data", "to Data"), ("secret", "to Secrets") })
+        {
+            (await ann.RunAsync("campaign", "run", "--detach", "--id", excess, "job/c.cs", excess)).AssertSuccess();
+            CommandResult watched = await ann.RunAsync("campaign", "watch", excess);
+            Assert.Equal(ExitCode.Failed, watched.ExitCode);
+            Assert.Contains(remedy, watched.Output + watched.Error);
+            CommandResult log = await ann.RunAsync("activity", "logs", excess, Program);
+            Assert.Equal(["= 5000", .. Enumerable.Repeat("= NotAllowed", 4), "= public"], Support.FunctionRuns.LinesOf(log));
+        }
+    }
+
+    [RequiresTool("nats-server", "dotnet")]
+    public async Task An_interrupted_program_with_a_package_and_a_time_zone_is_handed_over_with_its_id()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        TestHome home = swarm.Home;
+        Directory.CreateDirectory(home.File("package/lib/net10.0"));
+        Directory.CreateDirectory(home.File("feed"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net10.0/xunit.assert.dll"));
+        home.File("package/checks.nuspec", """
+            <package><metadata>
+              <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>
+            </metadata></package>
+            """);
+        await ZipFile.CreateFromDirectoryAsync(home.File("package"), home.File("feed/checks.1.0.0.nupkg"));
+        home.File("nuget.config", """
+            <configuration>
+              <packageSources><clear /><add key="feed" value="feed" /></packageSources>
+              <packageSourceMapping><clear /></packageSourceMapping>
+            </configuration>
+            """);
+        home.File("job/c.cs", $$"""
+            #:package Checks@1.0.0
+            #:property RestorePackagesPath={{home.File("restored")}}
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("later");
+            int one = await c.Step("one").Call(x => Xunit.Assert.Single(x), new[] { 7 });
+            var made = c.Step("made").Bash($"{{swarm.RecordExecution.Replace("\"", "\\\"")}}; echo 35 > {Out("x")}");
+            FileInfo copy = await made.Output["x"].DownloadAsync();
+            int sum = await c.Step("sum").Call(x => x + int.Parse(File.ReadAllText(copy.FullName)), one);
+            await c.Step("gate").Bash($"until [ -e {{home.File("gate")}} ]; do sleep 0.05; done").WaitAsync();
+            Console.WriteLine($"= {sum} {await c.Step("zone").Call(() => TimeZoneInfo.Local.BaseUtcOffset)}");
+            """);
+        string[] run = ["campaign", "run", "job/c.cs", "--agent", "a", "--id", "later"];
+        KeyValuePair<string, string?> zone = new("TZ", "Asia/Kolkata");
+        await using (ChildProgram first = home.Start(run, zone))
+        {
+            await swarm.Queries.WaitUntilKnownAsync("later", "a", s_limit);
+            await swarm.Queries.FollowAsync("later", "a", s_limit, change => change.Activity != "gate");
+            Signals.Terminate(first.ProcessId);
+            await first.WaitAsync(s_limit);
+        }
+
+        for (int times = 0; times < 2; times++)
+        {
+            await using ChildProgram second = home.Start([.. run, "--detach"], zone);
+            (await second.WaitAsync(s_limit)).AssertSuccess();
+        }
+
+        await using ChildProgram third = home.Start(run, zone);
+        Assert.Contains("has its program in the swarm", (await third.WaitAsync(s_limit)).Error);
+        swarm.Open("gate");
+        CampaignJson end = await swarm.WaitForEndAsync("later", "a");
+        Assert.Equal(("Completed", ""), (end.State, end.RootCause));
+        Assert.Contains("= 42 05:30:00", (await swarm.RunAsync("activity", "logs", "later", Program)).Output);
+        Assert.Single(swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task It_has_a_lost_value_computed_again_and_waits_for_an_agent_that_is_away()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("job/c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("lost") { Detached = new() { On = "a" } };
+            var large = c.Step("large").Map(Enumerable.Range(0, 24), Large);
+            await c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.05; done").On("a").WaitAsync();
+            Console.WriteLine($"= {(await large).Sum(text => text.Length)}");
+            await c.Step("there").Call(() => 1).On("b");
+            static string Large(int i)
+            {
+                File.AppendAllText("{{swarm.ExecutionLog}}" + Environment.GetEnvironmentVariable("SWARM_AGENT"), "x");
+                while (!File.Exists("{{swarm.ExecutionLog}}b")) Thread.Sleep(50);
+                return new string((char)('a' + i), 3000);
+            }
+            """);
+        string id = (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs")).AssertSuccess().Output.Trim();
+        int completed = 0;
+        await swarm.Queries.FollowAsync(
+            id, "a", s_limit, change => change.State != Model.ActivityState.Completed || ++completed < 24);
+
+        await swarm["b"].KillAsync();
+        await swarm.WaitForViewAsync("a", "a");
+        swarm.Open("gate");
+        await swarm.Queries.FollowAsync(id, "a", s_limit, change => change.Activity != "there");
+        await swarm["b"].StartAsync();
+
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a")).State);
+        CommandResult log = await swarm.RunAsync("activity", "logs", id, Program);
+        Assert.Contains("= 72000", log.Output);
+        Assert.Contains("so it is computed again", log.Output + log.Error);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task A_trigger_runs_it_for_each_file_and_what_cannot_be_honoured_is_refused()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");
+        string folder = Directory.CreateDirectory(Path.Combine(swarm.Founder.StateFolder, "data", "in")).FullName;
+        swarm.Home.File("job/c.cs", $$"""
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            var c = new Campaign("frames") { Detached = new() { On = args.FirstOrDefault() } };
+            string size = await c.Step("size").Bash($"wc -c < {Trigger.File} > {Out("n")}").Output["n"].ReadTextAsync();
+            if (int.Parse(size) > 3) { c.Step("keep").Bash($"cat {Trigger.File} >> {{swarm.ExecutionLog}}"); }
+            """);
+        await swarm.AddAsync("strict", "--set", "execution.refuseGenerated=true");
+        await swarm.WaitForCommonViewAsync("scope", "strict");
+        string[] add = ["trigger", "add", "frames", "job/c.cs", "--watch", "scope://in", "--settle", "100ms"];
+        (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs")).AssertRefused(ExitCode.Usage, "trigger add");
+        (await swarm.RunAsync("trigger", "add", "t", "job/c.cs", "--cron", "@daily")).AssertRefused(ExitCode.Usage, "--watch");
+        (await swarm.RunAsync([.. add, "strict"])).AssertRefused(ExitCode.NotFound, "refuses generated work");
+
+        Assert.Contains("The swarm runs the program", (await swarm.RunAsync(add)).AssertSuccess().Error);
+        File.WriteAllText(Path.Combine(folder, "small"), "no");
+        File.WriteAllText(Path.Combine(folder, "large"), "kept\n");
+
+        await Until.HoldsAsync(
+            async () => (await swarm.JsonAsync("campaign", "list")).EnumerateArray()
+                .Count(one => one.GetProperty("state").GetString() == "Completed") == 2,
+            s_limit,
+            "both campaigns have completed");
+        Assert.Equal(["kept"], swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_folder_that_is_too_large_is_refused_and_a_file_that_the_program_writes_is_reported()
+    {
+        await using TestHome home = new();
+        for (int i = 0; i <= 1000; i++)
+        {
+            home.File($"job/raw/{i}", "");
+        }
+
+        home.File("job/c.cs", """
+            var c = new Swarm.Sdk.Campaign("plot") { Detached = new() { Files = args.Length > 0 ? args : null } };
+            File.WriteAllText("plot.svg", $"{await c.Step("one").Call(() => 1)} {File.Exists("job/raw/7")}");
+            await (await c.DispatchAsync()).Completion;
+            """);
+        string[] run = ["campaign", "run", "--local", "--detach", "job/c.cs"];
+
+        (await home.RunAsync(run)).AssertRefused(ExitCode.Usage, "c.Detached = new() { Files");
+        (await home.RunAsync([.. run, "missing"])).AssertRefused(ExitCode.Usage, "does not exist");
+        (await home.RunAsync([.. run, "raw/7"])).AssertSuccess();
+
+        CommandResult end = (await home.RunAsync("campaign", "watch", "last", "--local")).AssertSuccess();
+        Assert.Matches("plot.svg'. To keep a file, let a step write it as a Result", end.Output + end.Error);
+    }
+}
