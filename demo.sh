@@ -2,10 +2,11 @@
 # The demo: installs missing tools, builds Swarm, starts three agents on this machine, runs the microscopy campaign on
 # them, lists its results, writes its report, and stops everything that it started.
 #
-#   ./demo.sh [--dashboard] [--kill-founder] [--build-only] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
+#   ./demo.sh [--dashboard] [--kill-founder | --steer] [--build-only] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
 #
 # --dashboard shows the campaign live in a browser, and keeps the agents and the dashboard running until Ctrl-C.
 # --kill-founder replicates the log, and kills the founding agent and its broker during the campaign.
+# --steer runs campaigns/closed-loop instead: it hands the program to the swarm, and kills that program's host.
 # --build-only installs and builds, and starts nothing.
 #
 # Exit codes: 0 success · 1 failure · 2 a tool is missing and cannot be installed · 78 the state cannot be stored here
@@ -24,12 +25,14 @@ child=""    # the process that this script is waiting for
 dashboard=""    # the pid of the dashboard
 with_dashboard=false
 kill_founder=false
+steer=false
 build_only=false
 arguments=()
 for argument in "$@"; do
   case $argument in
     --dashboard) with_dashboard=true ;;
     --kill-founder) kill_founder=true ;;
+    --steer) steer=true ;;
     --build-only) build_only=true ;;
     *) arguments+=("$argument") ;;
   esac
@@ -95,6 +98,7 @@ trap 'echo >&2; echo "Interrupted; stopping the agents." >&2; exit 130' INT TERM
 
 # 1. Requirements
 
+! { $steer && $kill_founder; } || die 2 "--steer kills another agent than --kill-founder; use one of them"
 command -v dotnet >/dev/null || die 2 "the .NET SDK is missing; global.json names the version"
 attend scripts/install.sh run campaigns || exit $?
 flags=()
@@ -162,7 +166,7 @@ ready "$first" "${agents[0]}" || {
 founder=$(sed -n 's/.* is ready at \([0-9.:]*\),.*/\1/p' "$home/state/$first.log")
 durability=$(sed -n 's/.* is ready at [^ ]* broker \(.*\)\. Stop it with.*/\1/p' "$home/state/$first.log")
 for name in "${names[@]:1}"; do
-  start "$name" --join "$founder" --secret-file "$home/state/swarm/$first/swarm.secret"
+  start "$name" --join "$founder" --secret-file "$home/state/swarm/$first/swarm.secret" --set tags.1=joined
 done
 for i in 1 2; do ready "${names[i]}" "${agents[i]}" || broken "${names[i]}"; done
 echo "  broker      $durability"
@@ -187,12 +191,13 @@ if $with_dashboard; then
   url=$(cat "$home/state/dashboard.url")
   [ -n "$url" ] || { tail -n 5 "$home/state/dashboard.log" >&2; die 1 "the dashboard did not start"; }
   echo "  dashboard   $url"
-  $kill_founder || echo "  To see the swarm recover from a failure, kill the agent hpc while the campaign runs: kill -9 ${agents[1]}"
+  $kill_founder || $steer || echo "  To see the swarm recover from a failure, kill the agent hpc while the campaign runs: kill -9 ${agents[1]}"
 fi
 
 # 4. The campaign
 
-step "Running campaigns/microscopy/campaign.cs"
+if $steer; then example=closed-loop; else example=microscopy; fi
+step "Running campaigns/$example/campaign.cs"
 if $kill_founder; then
   # The pid file of a replica is written by its server.
   server=$(cat "$home/state/swarm/$first"/replica-*/nats.pid)
@@ -204,8 +209,14 @@ if $kill_founder; then
   } </dev/null 9>&- &
   disown "${agents[0]}"
 fi
-attend "$swarm" campaign run campaigns/microscopy/campaign.cs --cancel-on-exit --agent instrument \
-  -- "${arguments[@]}" </dev/null
+if $steer; then
+  disown "${agents[@]:1}"
+  attend scripts/demo-steer.sh "$swarm" "$home/results" "${names[1]}=${agents[1]}" "${names[2]}=${agents[2]}" \
+    </dev/null 9>&-
+else
+  attend "$swarm" campaign run campaigns/microscopy/campaign.cs --cancel-on-exit --agent instrument \
+    -- "${arguments[@]}" </dev/null
+fi
 code=$?
 
 report=$home/report.html
@@ -228,15 +239,20 @@ fi
 
 # 5. The results, read from the disk instead of through the agents
 
-step "Published by the agent repository"
-published=$home/state/swarm/repository/data/published
-find "$published" -type f -print0 | sort -z | xargs -0 sha256sum | sed "s|$PWD/||; s/^/  /"
+if $steer; then
+  picture=$home/results/comparison.svg
+else
+  step "Published by the agent repository"
+  published=$home/state/swarm/repository/data/published
+  find "$published" -type f -print0 | sort -z | xargs -0 sha256sum | sed "s|$PWD/||; s/^/  /"
+  picture=$(find "$published" -name '*.png' -print -quit)
+fi
 if $kill_founder; then
   step "The log's replicas"
   attend "$swarm" pool status --agent instrument </dev/null
 fi
 step "Result"
-echo "  picture     $(find "$published" -name '*.png' -print -quit)"
+echo "  picture     $picture"
 echo "  durability  $durability"
 echo "  took        $((SECONDS - began)) s"
 echo "  report      $report"

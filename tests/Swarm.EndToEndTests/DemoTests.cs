@@ -90,6 +90,21 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         AssertNothingLeft();
     }
 
+    [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
+    public async Task The_closed_loop_beats_the_raster_although_the_host_of_its_program_is_killed()
+    {
+        await using ChildProgram demo = Start("--steer");
+
+        CommandResult end = (await demo.WaitAsync(s_limit)).AssertSuccess();
+
+        Assert.Matches(@"(?s)program runs on (\w+)\n.*Killed \1 .*program runs on (?!\1)", end.Output);
+        Assert.Contains("77 measurements, mean error 0.020\nRaster: 81 measurements, mean error 0.033", end.Output);
+        Assert.Equal(
+            File.ReadAllText(Path.Combine(SwarmBinary.Repository, "campaigns/closed-loop/comparison.svg")),
+            File.ReadAllText(_home.File("demo/results/comparison.svg")));
+        AssertNothingLeft();
+    }
+
     // A test run started in the background ignores SIGINT, and the demo would inherit that.
     private ChildProgram Start(params string[] arguments) => ChildProgram.Start(
         ["setsid", "env", "--default-signal=INT", "./demo.sh", .. arguments],

@@ -157,7 +157,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         {
             await swarm.Queries.WaitUntilKnownAsync("later", "a", s_limit);
             await swarm.Queries.FollowAsync("later", "a", s_limit, change => change.Activity != "gate");
-            Signals.Terminate(first.ProcessId);
+            Signals.Interrupt(first.ProcessId);
             await first.WaitAsync(s_limit);
         }
 
