@@ -20,7 +20,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("a", "--set", "cores=1");
-        await swarm.AddAsync("b", "--set", "tags.0=host");
+        AgentLaunchOptions host = new([], [], ["--set", "tags.0=host"]);
+        await swarm.AddAsync("b", host);
         await swarm.WaitForCommonViewAsync("a", "b");
         swarm.Home.Script("job/measure.sh", $"{swarm.RecordExecution}; echo $(( $1 * 2 )) > \"$2\"");
         swarm.Home.File("job/offset.txt", "100");
@@ -48,7 +49,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
 
         // The program outlives its agent, and must not add steps beside its successor.
         await PassAsync(0);
-        await swarm.AddAsync("c", "--set", "tags.0=host");
+        await swarm.AddAsync("c", host);
         await swarm["b"].KillAsync();
         await WaitForAttemptAsync(2);
         await PassAsync(1);
@@ -99,7 +100,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             })
             {
                 try { await other(); Console.WriteLine("= allowed"); }
-                catch (SwarmException refusal) { Console.WriteLine($"= {refusal.Code}"); }
+                catch (Swarm.Model.SwarmException refusal) { Console.WriteLine($"= {refusal.Code}"); }
             }
             Activity Copy(string from) => c.Step("copy", from).Bash($"cp {new Input($"store://{from}/table")} {Out("t")}");
             Console.WriteLine($"= {await Copy("open").Output["t"].ReadTextAsync()}");
