@@ -54,6 +54,9 @@ internal sealed class ActivityEnds
         }
     }
 
+    /// <summary>Waits until the campaign's last event has been followed.</summary>
+    internal Task WaitForCampaignAsync(CancellationToken cancellationToken) => _following.WaitAsync(cancellationToken);
+
     private static ActivitySummary CauseOf(ActivitySummary ended, Dictionary<int, ActivitySummary> all)
     {
         while (ended.State == ActivityState.Skipped && ended.Parents.Select(index => all[index])
