@@ -142,6 +142,12 @@ public sealed record ActivitySpec
     /// <summary>Whether it waits for its owner's approval once its dependencies have completed.</summary>
     public bool NeedsApproval { get; init; }
 
+    /// <summary>Whether its program starts at most once, unless a retry names it or it is forced to run.</summary>
+    public bool StartsOnce { get; init; }
+
+    /// <summary>The time for which it waits once its dependencies have completed; null for none.</summary>
+    internal Pause? Pause { get; init; }
+
     /// <summary>Whether it is never delegated to another site.</summary>
     public bool StaysAtSite { get; init; }
 

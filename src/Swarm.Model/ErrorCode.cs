@@ -48,6 +48,9 @@ public enum ErrorCode
     /// <summary>A restore or recovery of the log has lost a followed campaign, or progress that was seen.</summary>
     LostFromLog = 111,
 
+    /// <summary>The activity would have to start again, but it starts at most once.</summary>
+    AlreadyStarted = 112,
+
     /// <summary>The program exited with a nonzero code.</summary>
     ExitCode = 200,
 

@@ -35,6 +35,12 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         CheckWait(activity.Lease, "lease");
         CheckWait(activity.WaitLimit, "limit on waiting");
         CheckCheckpoint();
+        CheckSingleStart();
+        if (activity.Pause is { LengthMicros: < 0 })
+        {
+            Add("its delay is negative", "use zero or more");
+        }
+
         CheckOutputs();
         CheckPath(activity.StandardInput, "standard input");
         CheckPath(activity.StandardOutput, "standard output");
@@ -96,6 +102,26 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         if (policy.Delay < TimeSpan.Zero || policy.Delay > RetryPolicy.MaxDelay)
         {
             Add($"it waits {policy.Delay} before a retry", "use at most one day");
+        }
+    }
+
+    private void CheckSingleStart()
+    {
+        (string What, string Remedy)? conflict = activity switch
+        {
+            { StartsOnce: false } => null,
+            { Retries: > 0 } => ("it has retries", "remove .Retry(...), or the retries that the profile gives it"),
+            { Checkpoint: not null } => ("it has a checkpoint for a further start", "remove .Checkpoint(...)"),
+            { IsIntermediate: true } => ("its outputs would be deleted", "remove .Intermediate()"),
+            { IsRepeatable: true } => ("it is repeatable", "remove .Repeatable()"),
+            { Hook: not null } => ("a hook runs for each of its events", "make it an ordinary step"),
+            { Plugin: Expansion.Plugin } => ("it only gathers results", "mark the activities of its body"),
+            { NeedsApproval: true } or { Pause: not null } => ("it only waits", "mark the step that comes after it"),
+            _ => null,
+        };
+        if (conflict is var (what, remedy))
+        {
+            Add($"it starts at most once, but {what}", remedy);
         }
     }
 

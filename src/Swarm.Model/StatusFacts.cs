@@ -42,7 +42,7 @@ public sealed record StatusFacts
     /// <summary>The full name of the type of exception that a function threw; empty for other failures.</summary>
     internal string Exception { get; init; } = "";
 
-    /// <summary>With <see cref="ErrorCode.TooManyReleases"/>, the code of the last of them, if it is known.</summary>
+    /// <summary>If it fails in place of a requeue, the code of the release, if that is known.</summary>
     internal ErrorCode LastCode { get; init; }
 
     /// <summary>Whether the next attempt can continue from a checkpoint that this one saved at its end.</summary>

@@ -83,4 +83,10 @@ public enum WaitKind
 
     /// <summary>A linked site that would not take the activity.</summary>
     RefusingSite = 26,
+
+    /// <summary>The log's permission to start an activity that starts at most once.</summary>
+    Start = 27,
+
+    /// <summary>The end of the activity's own pause.</summary>
+    Time = 28,
 }

@@ -45,6 +45,8 @@ internal static class ActivityWriter
                 ? new V1.Hook { On = (V1.Hook.Types.Event)hook.On, Target = hook.Target ?? "" }
                 : null,
             NeedsApproval = activity.NeedsApproval,
+            StartsOnce = activity.StartsOnce,
+            Pause = activity.Pause is var (length, until) ? new() { LengthMicros = length, UntilMicros = until } : null,
             StaysAtSite = activity.StaysAtSite,
             Provided = activity.Provided is { } files
                 ? new() { Manifest = OutcomeCodec.Encode(files.Manifest), Source = files.Source?.Text ?? "" }

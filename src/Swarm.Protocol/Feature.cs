@@ -127,6 +127,13 @@ internal sealed record Feature(string Name, string Description)
         IsUsedByRequest = request => request is V1.AppendRequest or V1.ProgramRequest,
     };
 
+    /// <summary>The features of an activity that need protocol 24.</summary>
+    internal static IReadOnlyList<Feature> StartControls { get; } =
+    [
+        OfActivityOrBody("single-starts", "a step that starts at most once", activity => activity.StartsOnce),
+        OfActivityOrBody("pauses", "a delay", activity => activity.Pause is not null),
+    ];
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -217,6 +224,7 @@ internal sealed record Feature(string Name, string Description)
         Functions,
         WorkerGroups,
         OpenCampaigns,
+        .. StartControls,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -287,6 +287,17 @@ public sealed partial class Activity
     }
 
     /// <summary>
+    /// Lets its program start at most once, as for a measurement that consumes its sample. Where Swarm would start it
+    /// again, it fails with <see cref="ErrorCode.AlreadyStarted"/>. Only <c>--rerun</c>, or a
+    /// <c>swarm campaign retry</c> that names it, allows another start.
+    /// </summary>
+    public Activity AtMostOnce()
+    {
+        Unsent.StartsOnce = true;
+        return this;
+    }
+
+    /// <summary>
     /// Marks the outputs as intermediate: they are not published, and are deleted once their readers have succeeded.
     /// </summary>
     public Activity Intermediate()

@@ -345,7 +345,7 @@ public sealed partial class Campaign
         }
     }
 
-    private Activity Add(ActivityDraft draft, Input? script = null)
+    internal Activity Add(ActivityDraft draft, Input? script = null)
     {
         if (script is { } input)
         {

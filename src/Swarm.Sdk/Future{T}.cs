@@ -62,6 +62,9 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.Repeatable"/>
     public Future<T> Repeatable() => Configure(activity => activity.Repeatable());
 
+    /// <inheritdoc cref="Activity.AtMostOnce"/>
+    public Future<T> AtMostOnce() => Configure(activity => activity.AtMostOnce());
+
     /// <summary>
     /// Lets a map complete with the results of those calls that succeeded, in the order of their items. The campaign
     /// still ends as failed if a call fails.

@@ -425,6 +425,7 @@ internal static class AgentComponents
             LeaseWorker = provider.Get<WorkerPool>().Lease,
             EndOnWorker = provider.Get<WorkerPool>().EndFound,
             ConfirmHeld = provider.Get<AttemptFence>().ConfirmAsync,
+            ClaimStart = provider.Get<AttemptFence>().ClaimStartAsync,
             Restarting = provider.Get<AgentLifetime>().Restarting,
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             CopyResult = provider.Get<ResultCopier>().CopyAsync,

@@ -5,7 +5,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Runtime;
 
-/// <summary>Keeps an agent from publishing or uploading for an attempt that it may have lost.</summary>
+/// <summary>Keeps an agent from starting, publishing or uploading for an attempt that it may have lost.</summary>
 /// <remarks>
 /// After a partition, a freeze or a suspend, the agent's state is old, and nothing in it shows that. So the state
 /// counts only if an entry that this agent sent within the last second has come back through the log.
@@ -38,6 +38,40 @@ internal sealed class AttemptFence(ICoreReader reader, LogWriter writer, TimePro
         bool IsHeld(AgentCore core, Instant now) => core.Queries.IsHeldBy(core.Self, order.Activity, order.Attempt);
     }
 
+    /// <summary>Waits until the log has granted an attempt its activity's only start, or the core cancels it.</summary>
+    internal async ValueTask ClaimStartAsync(RunOrder order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            RunReport request = RunReport.AskingToStart(order.Activity, order.Attempt);
+            while (true)
+            {
+                MemberKey self = await reader.QueryAsync(MemberOf, cancellationToken);
+                if (self != default)
+                {
+                    await writer.WriteAsync(new LogEntry.Running(self, [request]), s_probeLimit, cancellationToken);
+                }
+
+                if (await reader.QueryAsync(IsGranted, cancellationToken))
+                {
+                    return;
+                }
+
+                await Task.Delay(s_validity / 2, time, cancellationToken);
+            }
+        }
+        catch (Exception closed) when (closed is ChannelClosedException or ObjectDisposedException)
+        {
+            throw new OperationCanceledException("the agent is stopping", closed);
+        }
+
+        bool IsGranted(AgentCore core, Instant now) => core.Queries.IsHeldBy(core.Self, order.Activity, order.Attempt)
+            && core.Queries.Find(order.Activity.Campaign)!.MayStart(order.Activity.Index, order.Attempt);
+    }
+
+    private static MemberKey MemberOf(AgentCore core, Instant now) =>
+        core.Queries.View.Has(core.Self) ? core.Self : default;
+
     // All attempts share one probe.
     private Task<bool> IsCurrentAsync()
     {
@@ -55,8 +89,7 @@ internal sealed class AttemptFence(ICoreReader reader, LogWriter writer, TimePro
 
     private async Task<bool> ProbeAsync((long, DateTimeOffset) sent)
     {
-        MemberKey self = await reader.QueryAsync(
-            (core, _) => core.Queries.View.Has(core.Self) ? core.Self : default, CancellationToken.None);
+        MemberKey self = await reader.QueryAsync(MemberOf, CancellationToken.None);
         return self != default
             && await writer.WriteAsync(new LogEntry.Running(self, []), s_probeLimit, CancellationToken.None)
                 is WriteOutcome.Applied

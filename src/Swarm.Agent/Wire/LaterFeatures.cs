@@ -13,6 +13,7 @@ internal static class LaterFeatures
         .. Feature.Waits.Select(feature => (feature, ProtocolVersion.Waits)),
         (Feature.Functions, ProtocolVersion.AutomaticReplication),
         (Feature.WorkerGroups, ProtocolVersion.WorkerGroups),
+        .. Feature.StartControls.Select(feature => (feature, ProtocolVersion.StartControls)),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

@@ -29,6 +29,7 @@ internal static class FailureClassifier
             (ErrorCode.TimedOut, _) => FailureRule.TimedOut,
             (ErrorCode.DiskFull, _) => FailureRule.DiskFull,
             (ErrorCode.WaitExpired, _) => FailureRule.WaitExpired,
+            (ErrorCode.AlreadyStarted, _) => FailureRule.AlreadyStarted,
             (ErrorCode.OutputMissing, _) => FailureRule.MissingOutput,
             (ErrorCode.CampaignInvalid, _) => FailureRule.NotGenerated,
             (ErrorCode.OutputRejected, _) => FailureRule.RejectedOutput,

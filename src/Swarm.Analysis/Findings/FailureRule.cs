@@ -165,6 +165,10 @@ internal sealed record FailureRule(
         "allocation-too-short", "no allocation lasts long enough",
         "Raise the limit with 'swarm worker set GROUP --walltime TIME', or use .Checkpoint(…)", FaultOrigin.Swarm);
 
+    internal static readonly FailureRule AlreadyStarted = new(
+        "already-started", "it starts at most once, and would have to start again",
+        "If another start is safe, name it in 'swarm campaign retry' or --rerun", FaultOrigin.Swarm);
+
     internal static readonly FailureRule WaitExpired = new(
         "wait-expired", "an outage lasted longer than its wait",
         "Bring back what it waited for; .WaitsUpTo(…) allows a longer wait", FaultOrigin.Swarm);

@@ -40,9 +40,9 @@ public sealed class TracedActivity
     /// <summary>Whether it waits for its owner to approve or reject it.</summary>
     public bool AwaitsApproval => Code == ErrorCode.AwaitsApproval;
 
-    /// <summary>Whether it waits between two attempts for an agent, a server or disk space.</summary>
-    public bool AwaitsOutage =>
-        Latest is { State: ActivityState.Created } last && Wait.Holds(State, last.Facts.Wait);
+    /// <summary>Whether it waits between two attempts for an agent, a server or disk space, or pauses.</summary>
+    public bool AwaitsOutage => (State == ActivityState.Created && Facts.Wait?.Kind == WaitKind.Time)
+        || (Latest is { State: ActivityState.Created } last && Wait.Holds(State, last.Facts.Wait));
 
     internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
 

@@ -84,7 +84,8 @@ internal static class CampaignReports
     /// <summary>Whether an activity waits between two attempts. Only its owner sees its note.</summary>
     internal static bool AwaitsOutage(ActivitySummary activity) =>
         activity is { State: ActivityState.Created, Code: not (ErrorCode.None or ErrorCode.AwaitsApproval) }
-        || activity is { State: ActivityState.Created or ActivityState.Queued, Facts.Wait.IsOutage: true };
+        || activity is { State: ActivityState.Created or ActivityState.Queued, Facts.Wait.IsOutage: true }
+        || activity is { State: ActivityState.Created, Facts.Wait.Kind: WaitKind.Time };
 
     internal static Cell StateOf(ActivitySummary activity) =>
         activity.State == ActivityState.Running && activity.Facts.Wait is { IsOutage: true }

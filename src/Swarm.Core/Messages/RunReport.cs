@@ -24,6 +24,10 @@ public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, Ac
     /// <summary>What the attempt had used when it stopped, if it was canceled; otherwise null.</summary>
     public RunFigures? Used { get; init; }
 
+    /// <summary>Asks the log for the only start of an activity.</summary>
+    public static RunReport AskingToStart(ActivityId activity, Attempt attempt) =>
+        new(activity, attempt, ActivityState.Assigned, StatusNote.Of("starting for the only time", WaitKind.Start));
+
     /// <summary>The report to append. Before protocol 24 the log takes a claim only from the text.</summary>
     public RunReport For(int protocol) =>
         protocol < ProtocolVersion.TypedStatus && Facts is { Claim: { } claim, IsRead: false }

@@ -158,6 +158,9 @@ public static class ProtocolVersion
     /// <summary>A campaign can stay open for the steps that its program appends.</summary>
     public const int OpenCampaigns = 24;
 
+    /// <summary>An activity can start at most once, or wait for a time.</summary>
+    public const int StartControls = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

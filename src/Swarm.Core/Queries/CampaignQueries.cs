@@ -43,6 +43,12 @@ public sealed class CampaignQueries
     public int CountRetried(IReadOnlyList<int> named, IReadOnlyList<LostOutput>? lost = null) =>
         RetrySelector.Of(_campaign, named, RetrySelector.LostIn(_campaign, lost ?? [], ProtocolVersion.Latest)).Count;
 
+    /// <summary>The unsuccessful activities that such a retry leaves alone, because they start at most once.</summary>
+    public IReadOnlyList<int> SparedByRetry(IReadOnlyList<int> named) => [.. RetrySelector.Spared(_campaign, named)];
+
+    /// <summary>Whether the log has granted this attempt the only start of its activity.</summary>
+    public bool MayStart(int index, Attempt attempt) => _campaign.Starts.IsGranted(index, attempt);
+
     /// <summary>Whether a retry would run a completed activity again if its outputs were lost.</summary>
     public bool CanRemake(int index, int protocol) => RetrySelector.CanRemake(_campaign, index, protocol);
 

@@ -162,7 +162,8 @@ public sealed partial class CoreQueries
         if (rest > 0 && _state.Ledger.WaitOf(campaign, index) is { } wait && wait.UntilMicros > brokerMicros)
         {
             yield return StatusNote.Of(
-                $"it needs outputs of {wait.Holder}, which does not answer; they are computed again in "
+                $"it needs outputs of {wait.Holder}, which does not answer; they are "
+                + (_state.Ledger.MissesOnlyResult(campaign) ? "given up in " : "computed again in ")
                 + $"{((wait.UntilMicros - brokerMicros) / 1_000_000) + 1} s, or at once after "
                 + $"'swarm agent evict {wait.Holder}'",
                 WaitKind.Holder,

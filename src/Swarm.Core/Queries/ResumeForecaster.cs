@@ -53,6 +53,12 @@ public sealed class ResumeForecaster
     public (ReuseForecast Forecast, string Reason) Next(CoreQueries queries, int index)
     {
         (_forecasts[index], string reason) = Decide(queries, index);
+        if (_forecasts[index] != ReuseForecast.Reused && _campaign.Graph.Activities[index].StartsOnce
+            && SingleStarts.UsedIn(_campaign, index, _earlier) is { } earlier)
+        {
+            reason += $"; it has started in {earlier}, so it fails instead unless --rerun names it";
+        }
+
         _campaign.Activities[index].Outputs ??= EarlierOutputs(index) ?? s_unknown;
         _campaign.Set(index, ActivityState.Completed);
         return (_forecasts[index], reason);

@@ -95,6 +95,10 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool NeedsApproval { get; init; }
 
+    internal bool StartsOnce { get; set; }
+
+    internal Pause? Pause { get; init; }
+
     /// <summary>Whether <see cref="Campaign.Webhook"/> added it.</summary>
     internal bool IsWebhook { get; init; }
 

@@ -64,6 +64,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             FailurePatterns = _draft.FailurePatterns,
             Hook = _draft.Hook,
             NeedsApproval = _draft.NeedsApproval,
+            StartsOnce = _draft.StartsOnce,
+            Pause = _draft.Pause,
             Step = _draft.Step,
         };
 

@@ -108,6 +108,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance)
         {
             ConfirmHeld = null!,
+            ClaimStart = null!,
             CheckpointPeers = null!,
             CheckGenerated = null!,
             HasUntriedAgent = null!,

@@ -101,6 +101,7 @@ internal sealed class TestSite : IAsyncDisposable
             NullLogger.Instance)
         {
             ConfirmHeld = (_, _) => default,
+            ClaimStart = (_, _) => default,
             CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
             HasUntriedAgent = (_, _) => Task.FromResult(true),

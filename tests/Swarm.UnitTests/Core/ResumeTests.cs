@@ -85,6 +85,7 @@ public sealed class ResumeTests
             "IsForced" => (spec with { IsForced = true }, "it is forced to run again"),
             "Results" => (spec with { Results = [new SavedOutput("", "saved")] }, ""),
             "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
+            "StartsOnce" => (spec with { StartsOnce = true }, ""),
             "Lease" => (spec with { Lease = TimeSpan.Zero }, ""),
             "WaitLimit" => (spec with { WaitLimit = TimeSpan.FromHours(1) }, ""),
             "Copies" => (spec with { Copies = 2 }, ""),

@@ -48,7 +48,9 @@ internal static class CampaignGenerators
             OutputDirectory = retries % 3 == 0 ? null : DataRef.Parse("results"),
             Placement = Placement.Parse(place),
             Resources = resources,
-            Retries = retries,
+            Retries = retries % 5 == 0 ? 0 : retries,
+            StartsOnce = retries % 5 == 0,
+            Pause = retries % 5 == 1 ? new(times.Item1, times.Item2) : null,
             TimeLimit = TimeOf(times.Item1),
             ExpectedTime = TimeOf(times.Item2),
         };

@@ -201,6 +201,8 @@ internal sealed class CampaignRequestHandler(
         int Count(CoreQueries queries) => CampaignSelector.Campaign(queries, id.Text).CountRetried(
             program is null ? chosen : [-1], lost);
         int retried = await reader.QueryAsync((core, _) => Count(core.Queries), cancellationToken);
+        string spared = await reader.QueryAsync(
+            (core, _) => DescribeSpared(CampaignSelector.Campaign(core.Queries, id.Text), chosen), cancellationToken);
         bool isRetried = retried > 0 && await submissions.RequestAsync(
             new LogEntry.CampaignRetried(id, chosen) { Lost = lost, Attempt = program?.Attempt },
             request.Order,
@@ -212,8 +214,20 @@ internal sealed class CampaignRequestHandler(
             CampaignId = id.Text,
             Reopened = isRetried ? retried : 0,
             Lost = isRetried ? lost.Length : 0,
-            Warning = warning,
+            Warning = $"{warning}\n{spared}".Trim(),
         };
+    }
+
+    private static string DescribeSpared(CampaignQueries campaign, int[] named)
+    {
+        const int MaxNamed = 5;
+        IReadOnlyList<int> spared = campaign.SparedByRetry(named);
+        IEnumerable<string> names =
+            spared.Take(MaxNamed).Select(index => $"'{Printable.Of(campaign.Graph.Activities[index].Name, 60)}'");
+        return spared.Count == 0 ? ""
+            : $"Not retried, because a step that starts at most once has to be named: {string.Join(", ", names)}"
+                + (spared.Count > MaxNamed ? $" and {spared.Count - MaxNamed} more" : "")
+                + $". To start the first again, run 'swarm campaign retry {campaign.Graph.Id} @{spared[0]}'.";
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(

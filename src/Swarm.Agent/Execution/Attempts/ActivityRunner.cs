@@ -138,6 +138,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Waits until the log confirms that this agent holds an attempt.</summary>
     internal required Func<RunOrder, CancellationToken, ValueTask> ConfirmHeld { get; init; }
 
+    /// <summary>Waits until the log has granted an attempt the only start of its activity.</summary>
+    internal required Func<RunOrder, CancellationToken, ValueTask> ClaimStart { get; init; }
+
     /// <summary>Ends the run that an earlier process has left on a worker, unless it is adopted.</summary>
     internal Action<RunRecord>? EndOnWorker { get; init; }
 
@@ -166,7 +169,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private AttemptServices Services => field ??= new(
         _agent, _mailbox, _plugins, _processes, _keepers, _records, _mounts, _environment, _software, _staging,
         _digests, _staging.Fabric.ReplicatorFor(CheckpointPeers), Destinations,
-        [.. HiddenPaths, _staging.Fabric.Folders.Root], HasUntriedAgent, CheckGenerated, ConfirmHeld, _time, _logger)
+        [.. HiddenPaths, _staging.Fabric.Folders.Root], HasUntriedAgent, CheckGenerated, ConfirmHeld, ClaimStart,
+        _time, _logger)
     {
         ServeProgram = ServeProgram,
     };

@@ -38,6 +38,7 @@ internal sealed record AttemptServices(
     Func<ActivityId, CancellationToken, Task<bool>> HasUntriedAgent,
     Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated,
     Func<RunOrder, CancellationToken, ValueTask> ConfirmHeld,
+    Func<RunOrder, CancellationToken, ValueTask> ClaimStart,
     TimeProvider Time,
     ILogger Logger)
 {

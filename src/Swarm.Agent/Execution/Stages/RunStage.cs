@@ -25,6 +25,9 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
     {
         new ScriptFolders(staged.Inputs).Provide(cancellationToken);
         staged = staged with { PulledImage = await PullImageAsync(staged.Software, cancellationToken) };
+
+        // After staging, whose failure costs no start. An adopted run is only followed, and never comes here.
+        await (attempt.Spec.StartsOnce ? attempt.Services.ClaimStart(attempt.Order, cancellationToken) : default);
         return await executor.RunAsync(staged, SetupOf(staged), cancellationToken);
     }
 

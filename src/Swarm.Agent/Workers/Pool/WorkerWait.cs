@@ -55,6 +55,7 @@ internal sealed class WorkerWait(
     private DateTimeOffset EndOf(TimeSpan lost, bool canMove)
     {
         ActivitySpec spec = workspace.Order.Spec;
+        canMove &= !spec.StartsOnce;
         long MicrosOf(ActivitySpec one) => LeaseRule.Micros(one, (long)lost.TotalMicroseconds, canMove);
         TimeSpan lease = TimeSpan.FromMicroseconds(
             Math.Min(MicrosOf(spec), hasBegun ? LinkCodec.MaxMicros : MicrosOf(spec with { Lease = null })));

@@ -25,9 +25,9 @@ internal sealed class NoOpEntryWriter(CoreSettings settings, ReplicatedState sta
         }
     }
 
-    // Work that waits for an outage to end tries again with the first entry after its time.
+    // Work that waits for an outage or a pause to end goes on with the first entry after its time.
     private bool IsWaitDue(MemberKey self, Instant now) =>
-        state.Ledger.Outages.NextMicros is < long.MaxValue and var next
+        state.Ledger.NextWakeMicros is < long.MaxValue and var next
         && state.CommitteeOf(0).RankOf(self) is >= 0 and var rank
         && state.Clock.QuietMicros(now)
             > Math.Max(settings.ClockQuietMicros, next - state.BrokerMicros) + (rank * settings.AppendRankMicros);

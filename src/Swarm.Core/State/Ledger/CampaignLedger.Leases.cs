@@ -107,7 +107,7 @@ internal sealed partial class CampaignLedger
 
         // A pilot ends with its allocation, and another one takes its place.
         long pilotEnd = _capabilitiesOf(holder.Agent)?.EndsMicros ?? 0;
-        bool canMove = pilotEnd > 0 || CanMove(campaign, index);
+        bool canMove = !campaign.Starts.IsUsed(index) && (pilotEnd > 0 || CanMove(campaign, index));
         long length = Math.Max(
             LeaseRule.Micros(campaign.Spec(index), Math.Max(leastLost, LostMicros(campaign, index, lease)), canMove),
             lease.IsRestart ? LeaseRule.RestartMicros : 0);

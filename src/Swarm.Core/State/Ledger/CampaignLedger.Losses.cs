@@ -49,7 +49,16 @@ internal sealed partial class CampaignLedger
 
     /// <summary>Ends the waits of days for results that can now be made elsewhere.</summary>
     internal void EndIrreplaceableWaits() => EndWaits((producer, wait) =>
-        wait.UntilMicros - _micros > MaxWaitMicros && !IsIrreplaceable(Find(producer.Campaign)!, producer.Index));
+        wait.UntilMicros - _micros > MaxWaitMicros && !IsIrreplaceable(Find(producer.Campaign)!, producer.Index)
+        && !MissesOnlyResult(Find(producer.Campaign)!));
+
+    /// <summary>Whether a reader has missed a result that will not be made again, and may still return.</summary>
+    internal bool MissesOnlyResult(CampaignRecord campaign) =>
+        _missing.Keys.Any(missed => missed.Campaign == campaign.Graph.Id && IsOnlyResult(campaign, missed.Index));
+
+    private bool IsOnlyResult(CampaignRecord campaign, int producer) => campaign.Starts.IsUsed(producer)
+        && campaign.Activities[producer].Holder.Agent is var holder && !_isEvicted(holder)
+        && _capabilitiesOf(holder) is { EndsMicros: 0 };
 
     private void EndWaits(Func<ActivityId, HolderWait, bool> isOver)
     {
@@ -123,7 +132,8 @@ internal sealed partial class CampaignLedger
         if (plan.Producers.Count > 0 && BeginWait(campaign, plan, current) is { } wait)
         {
             long seconds = (wait.UntilMicros - _micros) / 1_000_000;
-            string why = $"; waiting up to {seconds} s for agent '{wait.Holder}' before computing it again";
+            string why = $"; waiting up to {seconds} s for agent '{wait.Holder}' before "
+                + (plan.Producers.Exists(campaign.Starts.IsUsed) ? "giving it up" : "computing it again");
             StatusFacts facts =
                 StatusFacts.Of(new Wait(WaitKind.Holder, wait.Holder.Text) { UntilMicros = wait.UntilMicros });
             NextAttempt(campaign, reader, reason with { Message = reason.Message + why, Facts = facts }, applied);
@@ -167,8 +177,10 @@ internal sealed partial class CampaignLedger
         HolderWait[] earlier = [.. wanted.Select(id => _waits.GetValueOrDefault(id))];
         long[] ends = [.. earlier.Select(one => one.UntilMicros).Where(end => end > _micros - WaitExpiryMicros)];
         int count = earlier.Max(one => one.Count) + (ends.Length == 0 ? 1 : 0);
+        bool isIrreplaceable = plan.Wanted.Any(one => IsIrreplaceable(campaign, one))
+            || plan.Producers.Exists(one => !denied.Contains(one) && IsOnlyResult(campaign, one));
         long until = ends.Length > 0 ? ends.Min()
-            : plan.Wanted.Any(one => IsIrreplaceable(campaign, one)) ? _micros + LeaseRule.IrreplaceableMicros
+            : isIrreplaceable ? _micros + LeaseRule.IrreplaceableMicros
             : _micros + (Math.Min(plan.IdealMillis(View) / WaitDivisor, MaxWaitMicros / 1000) * 1000);
         if (absent.Length == 0 || until - _micros < MinWaitMicros || count > _limits().MaxReleases)
         {

@@ -39,6 +39,7 @@ internal sealed partial class CampaignLedger
         {
             Add(campaign);
             Reuse.OnLoaded(campaign);
+            IndexPauses(campaign);
             for (int i = 0; i < campaign.Activities.Length; i++)
             {
                 Index(campaign, i);

@@ -18,6 +18,7 @@ internal sealed partial class CampaignLedger
     /// <summary>Lets the waiting activities try whose turn has come. Called at the end of each entry.</summary>
     internal void WakeDue(ApplyResult applied)
     {
+        EndPauses(applied);
         while (Outages.ExpiredAt(_micros) is { } expired)
         {
             Wake(expired, applied);
@@ -106,7 +107,7 @@ internal sealed partial class CampaignLedger
     // A member must not be able to hold work back for an agent that the work does not need.
     private bool MayAwait(CampaignRecord campaign, int index, Outage outage) =>
         _protocol >= ProtocolVersion.Waits && !campaign.Activities[index].Holder.Agent.IsSite
-        && campaign.Hosted is not { CanRunAtHome: true }
+        && campaign.Hosted is not { CanRunAtHome: true } && !campaign.Starts.IsUsed(index)
         && (outage.Kind != OutageKind.Agent || campaign.Spec(index).Inputs.Any(
             input => input.Ref is DataRef.At { Place.Site: null } at && at.Place.ToString() == outage.Name));
 

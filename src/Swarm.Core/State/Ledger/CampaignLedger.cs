@@ -173,6 +173,7 @@ internal sealed partial class CampaignLedger
             && Find(from) is { } earlier && earlier.Owner.Name == campaign.Owner.Name)
         {
             campaign.Reuse.Resumes = from;
+            FindRival(campaign);
         }
 
         if (_protocol >= ProtocolVersion.ContinuedDelegations && campaign.Hosted is { } hosted)
@@ -181,6 +182,11 @@ internal sealed partial class CampaignLedger
         }
 
         Add(campaign);
+        if (_finder.ResumedBy(campaign).FirstOrDefault() is { IsFinal: false } overtaken)
+        {
+            FindRival(overtaken);
+        }
+
         applied.Accepted = campaign;
         applied.Changes.EnsureCapacity(campaign.Activities.Length + 1);
         RecordChange(campaign, -1, ActivityState.Created, applied, ChangeReason.None);
@@ -190,7 +196,7 @@ internal sealed partial class CampaignLedger
             {
                 Provide(campaign, i, site, provided.Manifest, applied);
             }
-            else if (campaign.Activities[i].OpenParents == 0)
+            else if (campaign.Activities[i].OpenParents == 0 && !applied.Unblocked.Contains(IdOf(campaign, i)))
             {
                 MakeReady(campaign, i, applied);
             }
@@ -309,6 +315,12 @@ internal sealed partial class CampaignLedger
         campaign.RootCause = -1;
         campaign.RootCauseMessage = "";
         HookTransitions.Rearm(campaign, chosen);
+        FindRival(campaign);
+        foreach (int named in retried.Activities.Where(one => chosen.Contains(one) && StartsOnce(campaign, one)))
+        {
+            campaign.Starts.Allow(named);
+        }
+
         RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
         ReopenGaps(campaign, chosen, applied);
         foreach (int index in lost)
@@ -403,6 +415,12 @@ internal sealed partial class CampaignLedger
         }
 
         int index = report.Activity.Index;
+        if (report.Facts.Wait?.Kind == WaitKind.Start && StartsOnce(campaign, index)
+            && !TryGrantStart(campaign, index, applied))
+        {
+            return;
+        }
+
         ref ActivityRecord record = ref campaign.Activities[index];
         ClearDeadline(campaign, index);
         RenewLease(campaign, index, report);
@@ -662,6 +680,7 @@ internal sealed partial class CampaignLedger
             record.RunMillis = RunMillisOf(campaign, index, succeeded.Figures);
         }
 
+        UseStart(campaign, index);
         campaign.Checkpoints.Set(index, null);
         _missing.Remove(new ActivityId(campaign.Graph.Id, index));
         if (!campaign.IsReused(index))
@@ -718,9 +737,9 @@ internal sealed partial class CampaignLedger
         ref ActivityRecord record = ref campaign.Activities[index];
         campaign.MarkFailedAt(index, record.Holder.Agent);
         applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
-        if (CountFailure(campaign, index, failed) || failed.Code.IsInfrastructure()
-            || IsKilledProgram(campaign, index, failed.Code)
-            || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
+        bool mayMove = CountFailure(campaign, index, failed) || IsKilledProgram(campaign, index, failed.Code)
+            || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent);
+        if (failed.Code.IsInfrastructure() || (mayMove && !campaign.Starts.IsUsed(index)))
         {
             Requeue(campaign, index, ChangeReason.Of(failed), applied);
         }
@@ -842,6 +861,7 @@ internal sealed partial class CampaignLedger
             RecordChange(campaign, child, ActivityState.Created, applied, ChangeReason.None);
         }
 
+        ResetPause(campaign, child);
         record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
         bool mayHaveRun = _protocol >= ProtocolVersion.UnreplacedResults && record.Attempt != Attempt.First;
         if (record.State != ActivityState.Created || mayHaveRun || ApprovalTransitions.IsGiven(this, campaign, child))
@@ -891,6 +911,12 @@ internal sealed partial class CampaignLedger
         {
             NextAttempt(campaign, index, reason, applied);
             return true;
+        }
+
+        if (campaign.Starts.IsUsed(index))
+        {
+            FailInsteadOfStart(campaign, index, reason, applied);
+            return false;
         }
 
         // An interrupted attempt that advanced its checkpoint was not in vain: a long run may outlast many pilots.
@@ -1007,6 +1033,8 @@ internal sealed partial class CampaignLedger
         if (HookTransitions.IsHeld(campaign, index)
             || IsHeldByOutage(campaign, index)
             || Reuse.Intercept(campaign, index, applied)
+            || IsStartRefused(campaign, index, applied)
+            || IsHeldByPause(campaign, index, applied)
             || ApprovalTransitions.Intercept(campaign, index, applied))
         {
             return;
@@ -1070,6 +1098,7 @@ internal sealed partial class CampaignLedger
         CampaignRecord campaign, int index, ActivityState state, ChangeReason reason, ApplyResult applied)
     {
         campaign.Reuse.SetCheck(index, null);
+        StopPause(campaign, index);
         campaign.Set(index, state);
         RecordChange(campaign, index, state, applied, reason);
         if (campaign.Reuse.Outdated.Remove(index))

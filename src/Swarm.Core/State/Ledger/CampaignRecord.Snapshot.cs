@@ -43,7 +43,8 @@ internal sealed partial class CampaignRecord
 
         // Each of these parts came with a later protocol, so the image ends after the last that is not empty.
         KeyValuePair<int, StatusNote>[] typed = [.. _notes.Where(one => !one.Value.Facts.IsRead)];
-        bool hasNotes = typed.Length > 0 || Program is not null;
+        bool hasSteering = Program is not null || !Starts.IsEmpty || PauseEnds.Count > 0;
+        bool hasNotes = typed.Length > 0 || hasSteering;
         if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty || hasNotes)
         {
             to.AddEach(Reuse.Outdated, index => to.Add(index));
@@ -57,6 +58,12 @@ internal sealed partial class CampaignRecord
         if (hasNotes)
         {
             to.AddSorted(typed, (index, note) => to.Add(index).AddFacts(note.Facts));
+        }
+
+        if (hasSteering)
+        {
+            Starts.Save(to);
+            to.AddSorted(PauseEnds, (index, end) => to.Add(index).Add(end));
         }
 
         Program?.Save(to);
@@ -97,6 +104,12 @@ internal sealed partial class CampaignRecord
         foreach ((int index, StatusFacts facts) in from.IsAtEnd ? [] : from.List(() => (from.Int32(), from.Facts())))
         {
             _notes[index] = _notes[index] with { Facts = facts };
+        }
+
+        if (!from.IsAtEnd)
+        {
+            Starts.Load(from, Activities.Length);
+            from.Each(() => PauseEnds.Add(from.UpTo(Activities.Length - 1), from.Int64()));
         }
 
         Program = from.IsAtEnd ? null : ProgramRecord.Load(from, Activities.Length);

@@ -63,6 +63,12 @@ internal sealed partial class CampaignRecord
     /// <summary>Whether its program may still add activities.</summary>
     internal bool IsOpen => Program is { IsOpen: true };
 
+    /// <summary>The starts of its activities that start at most once.</summary>
+    internal SingleStarts Starts { get; } = new();
+
+    /// <summary>The ends of the pauses that have begun, in broker time, by the index of their activities.</summary>
+    internal SortedDictionary<int, long> PauseEnds { get; } = [];
+
     /// <summary>The checkpoints of its activities.</summary>
     internal CheckpointTable Checkpoints { get; } = new();
 

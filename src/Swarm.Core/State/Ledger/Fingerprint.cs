@@ -61,6 +61,11 @@ internal sealed class Fingerprint
             AddContent(campaign, index, input);
         }
 
+        if (spec.Pause is var (length, until) && protocol >= ProtocolVersion.StartControls)
+        {
+            _parts.Add(("the delay", new CanonicalBytes("").Add(length).Add(until).Digest()));
+        }
+
         // A missing input has its own part already.
         if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } missing
             && missing.Except(spec.Dependencies(), StringComparer.Ordinal).ToArray() is [_, ..] items)

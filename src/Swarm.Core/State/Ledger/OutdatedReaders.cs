@@ -155,9 +155,10 @@ internal static class OutdatedReaders
         return found;
     }
 
-    // A hook runs only for its event, and approvals have rules of their own.
+    // A hook runs only for its event, approvals have rules of their own, and a single start cannot be taken back.
     private static bool HasRead(CampaignRecord campaign, int reader) =>
         campaign.Graph.Activities[reader] is { Hook: null } and not { NeedsApproval: true, Outputs.Count: 0 }
+        && !campaign.Starts.IsUsed(reader)
         && campaign.Activities[reader].State is var state && (state == ActivityState.Completed || state.IsOpen());
 
     private static bool IsOutdated(CampaignRecord campaign, int reader, int producer) =>

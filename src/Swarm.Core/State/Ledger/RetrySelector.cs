@@ -24,10 +24,11 @@ internal static class RetrySelector
         }
 
         Stack<int> open = new(wanted.Where(index => IsUnsuccessful(campaign, index) && !IsUnusedHook(campaign, index)));
+        HashSet<int> barred = BarredBy(campaign, Spared(campaign, named));
         SortedSet<int> chosen = [];
         while (open.TryPop(out int index))
         {
-            if (!chosen.Add(index))
+            if (barred.Contains(index) || !chosen.Add(index))
             {
                 continue;
             }
@@ -41,11 +42,16 @@ internal static class RetrySelector
         return chosen;
     }
 
+    /// <summary>The unsuccessful activities that a retry leaves alone, because they have started once.</summary>
+    internal static IEnumerable<int> Spared(CampaignRecord campaign, IReadOnlyList<int> named) =>
+        campaign.Starts.Used.Where(index => IsUnsuccessful(campaign, index)).Except(named);
+
     /// <summary>Whether a retry can make an activity's result again. A hook runs only for its event.</summary>
     internal static bool CanRemake(CampaignRecord campaign, int index, int protocol) =>
         campaign.Activities[index].State == ActivityState.Completed && !campaign.Reuse.IsUnverified(index)
         && (!campaign.Activities[index].Holder.Agent.IsSite || protocol >= ProtocolVersion.HostedLifetime)
-        && campaign.Graph.Activities[index].Hook is null && campaign.Owner.Site is null;
+        && campaign.Graph.Activities[index].Hook is null && campaign.Owner.Site is null
+        && !campaign.Starts.IsUsed(index);
 
     /// <summary>The reported results that are still their activities' current ones.</summary>
     internal static SortedSet<int> LostIn(CampaignRecord campaign, IReadOnlyList<LostOutput> report, int protocol) =>
@@ -59,6 +65,26 @@ internal static class RetrySelector
     private static bool CountsAgainst(CampaignRecord campaign, int index) => campaign.Program is not { } program
         || (!program.IsOpen && !program.Excused.Contains(index)
             && campaign.Activities[index].State != ActivityState.Skipped);
+
+    // What needs one of them would only be skipped again.
+    private static HashSet<int> BarredBy(CampaignRecord campaign, IEnumerable<int> spared)
+    {
+        HashSet<int> barred = [.. spared];
+        Stack<int> open = new(barred);
+        while (open.TryPop(out int index))
+        {
+            foreach (int child in campaign.Graph.Children(index))
+            {
+                if (IsUnsuccessful(campaign, child) && !campaign.Graph.OptionalParents.Contains(child, index)
+                    && barred.Add(child))
+                {
+                    open.Push(child);
+                }
+            }
+        }
+
+        return barred;
+    }
 
     private static bool IsUnusedHook(CampaignRecord campaign, int index) =>
         campaign.Activities[index].State == ActivityState.Skipped && campaign.Graph.Activities[index].Hook is not null;

@@ -106,6 +106,7 @@ public sealed class DelegatedPropertyTests
             (Treatment.Refused, s_plain with { Plugin = Expansion.Plugin, Expansion = new(default, "join") }),
         "Hook" => (Treatment.Refused, s_plain with { Hook = new(HookEvent.End) }),
         "NeedsApproval" => (Treatment.Refused, s_plain with { NeedsApproval = true }),
+        "StartsOnce" => (Treatment.Refused, s_plain with { StartsOnce = true }),
         "StaysAtSite" => (Treatment.Refused, s_plain with { StaysAtSite = true }),
         "Copies" => (Treatment.Refused, s_plain with { Copies = 2 }),
         _ => throw new InvalidOperationException($"declare whether {property} is sent, cleared or refused"),

@@ -1,0 +1,125 @@
+using System.Text.Json;
+using Swarm.Sdk;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>A step that starts at most once, and steps that wait for a time or a person.</summary>
+public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+
+    [RequiresTool("nats-server")]
+    public async Task After_its_host_is_lost_only_a_request_that_names_it_starts_it_again()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("c.cs", Ablation(swarm, ".Lease(TimeSpan.Zero)"));
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "it has started");
+        string first = await swarm.Queries.WaitUntilKnownAsync("last", "a", s_limit);
+
+        await swarm["b"].KillAsync();
+
+        Assert.Equal(ExitCode.Failed, (await run.WaitAsync(s_limit)).ExitCode);
+        Assert.Equal("AlreadyStarted", (await swarm.WaitForEndAsync(first, "a")).CodeOf("ablate"));
+        await swarm["b"].StartAsync();
+        swarm.Open("gate");
+        CommandResult bare = (await swarm.RunAsync("campaign", "retry", first, "--agent", "a")).AssertSuccess();
+        Assert.Contains("has to be named: 'ablate'", bare.Error);
+        CommandResult resumed = await RunAsync(swarm, "--resume", first);
+        Assert.Equal(ExitCode.Failed, resumed.ExitCode);
+        Assert.Contains($"it has started in {first}", resumed.Output + resumed.Error);
+        Assert.Single(swarm.Executions());
+
+        (await swarm.RunAsync("campaign", "retry", "last", "ablate", "--agent", "a")).AssertSuccess();
+        Assert.Equal("", (await swarm.WaitForEndAsync("last", "a")).CodeOf("fit"));
+        Assert.Equal(2, swarm.Executions().Count);
+        (await RunAsync(swarm, "--resume", "last")).AssertSuccess();
+        Assert.Equal(2, swarm.Executions().Count);
+        (await RunAsync(swarm, "--resume", "last", "--rerun", "ablate")).AssertSuccess();
+        Assert.Equal(3, swarm.Executions().Count);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task An_agent_that_is_killed_and_started_again_follows_the_same_start()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("c.cs", Ablation(swarm, ""));
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "it has started");
+
+        await swarm["b"].KillAsync();
+        await swarm["b"].StartAsync();
+        swarm.Open("gate");
+
+        (await run.WaitAsync(s_limit)).AssertSuccess();
+        Assert.Single(swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_program_waits_for_pauses_and_people_and_a_resume_waits_for_neither_again()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        swarm.Home.File("c.cs", $$"""
+            using Swarm.Sdk;
+            var c = new Campaign("waits");
+            var year = c.Step("year").Delay(TimeSpan.FromDays(365));
+            await c.Step("past").DelayUntil(DateTimeOffset.UnixEpoch).WaitAsync();
+            await c.Step("pause").Delay(TimeSpan.FromSeconds(2)).WaitAsync();
+            await c.Step("check", 1).Approval().WaitAsync();
+            Console.WriteLine($"= {await c.Step("ablate").Call(() => 42).AtMostOnce()}");
+            try { await c.Step("check", 2).Approval().WaitAsync(); }
+            catch (StepException rejected) { Console.WriteLine($"= {rejected.Activity} {rejected.Code}"); }
+            year.Cancel();
+            """);
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        string first = await swarm.Queries.WaitUntilKnownAsync("last", "a", s_limit);
+        await AwaitApprovalAsync(first, "check-1");
+
+        await swarm["a"].KillAsync();
+        await swarm["a"].StartAsync();
+
+        string why = (await swarm.RunAsync("activity", "explain", $"{first}/year")).AssertSuccess().Output;
+        Assert.Contains("it is pausing until", why);
+        (await swarm.RunAsync("status")).AssertSuccess();
+        (await swarm.RunAsync("activity", "approve", $"{first}/check-1")).AssertSuccess();
+        await RejectAsync(first, run);
+        await using ChildProgram resumed =
+            swarm.Home.Start(["campaign", "run", "c.cs", "--resume", first, "--id", "second", "--agent", "a"]);
+        await RejectAsync(await swarm.Queries.WaitUntilKnownAsync("second", "a", s_limit), resumed);
+        foreach (string name in new[] { "pause", "check-1", "ablate" })
+        {
+            JsonElement shown = await swarm.JsonAsync("activity", "show", $"second/{name}");
+            Assert.True(shown.GetProperty("reused").GetBoolean(), name);
+        }
+
+        Task AwaitApprovalAsync(string id, string name) => swarm.Queries.FollowAsync(
+            id, "a", s_limit, change => change.Activity != name || change.Code != Model.ErrorCode.AwaitsApproval);
+
+        async Task RejectAsync(string id, ChildProgram program)
+        {
+            await AwaitApprovalAsync(id, "check-2");
+            (await swarm.RunAsync("activity", "reject", $"{id}/check-2")).AssertSuccess();
+            CommandResult result = (await program.WaitAsync(s_limit)).AssertSuccess();
+            Assert.Equal(["= 42", "= check-2 Canceled"], Support.FunctionRuns.LinesOf(result));
+        }
+    }
+
+    private static string Ablation(TestSwarm swarm, string settings) => $$"""
+        using static Swarm.Sdk.StepFile;
+        var c = new Swarm.Sdk.Campaign("sample");
+        var ablate = c.Step("ablate").Bash($"echo ablate $$ - >> {{swarm.ExecutionLog}}; "
+            + $"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.1; done; echo 1 > {Out("spectrum")}")
+            .On("b").AtMostOnce(){{settings}};
+        c.Step("fit").Bash($"cat {ablate.Output} > {Result("fit")}");
+        await c.DispatchAsync();
+        """;
+
+    private static Task<CommandResult> RunAsync(TestSwarm swarm, params string[] flags) =>
+        swarm.RunAsync(["campaign", "run", "c.cs", "--agent", "a", .. flags]);
+}
