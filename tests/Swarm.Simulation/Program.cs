@@ -37,6 +37,7 @@ using Swarm.Simulation.Sites;
 //   sites [--from N] [--count M] [--stranded]                                  linked sites, and cuts between them
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
+//   starts                                                                     at most once, and pauses
 //   moves                                                                      a resume in a moved project
 //   leases                                                                     long work through each kind of outage
 //   waits                                                                      many activities, and a server is down
@@ -60,6 +61,7 @@ try
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
+        ["starts"] => StartCommand.RunAll(Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),
         ["edits"] => EditCommand.Run(Console.WriteLine),

@@ -24,7 +24,7 @@ internal static class FactsChecker
             where change is { Code: ErrorCode.ExitCode, Activity: >= 0 }
             let id = new ActivityId(change.Campaign, change.Activity)
             from run in finished.Runs.Where(run => run.Activity == id && run.Attempt == change.Attempt).Take(1)
-            where change.Facts != (queries.Protocol >= ProtocolVersion.TypedStatus
+            where change.Facts with { IsRetried = false } != (queries.Protocol >= ProtocolVersion.TypedStatus
                 ? run.Outcome.Facts : OlderTexts.OfMessage(change.Code, change.Message))
             select $"{id} failed with other facts than protocol {queries.Protocol} gives it")
             .FirstOrDefault();

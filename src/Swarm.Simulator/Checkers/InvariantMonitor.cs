@@ -13,6 +13,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private readonly ArchiveChecker _archive = new();
     private readonly OverlayChecker _overlay = new();
     private readonly WorkerChecker _workers = new();
+    private readonly PauseChecker _pauses = new();
     private readonly UsageChecker _usage = new();
     private readonly List<AgentEvent> _seen = [];
     private LogChecker _log = null!;
@@ -142,6 +143,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Survivors?.Check(events, process.Core.Queries));
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
+            ThrowIfViolated(_pauses.Check(events, process.Core.Queries));
             ThrowIfViolated(Steering?.Check(stored, events, process.Core.Queries));
             _world.Runs.Steering?.OnEntry(stored, events, process.Core.Queries);
             ThrowIfViolated(

@@ -198,8 +198,12 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 one.Campaign == activity.Campaign && AncestorsOf(activity).Contains(one.Index)) => null,
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]
-                    is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 }
+                    is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 } or { Pause: not null }
                 => null,
+            ActivityState.Failed when change.Code == ErrorCode.AlreadyStarted
+                && _graphs[activity.Campaign].Activities[activity.Index].StartsOnce
+                && (lifecycle.State == ActivityState.Created
+                    || entry.Event is LogEntry.Running or LogEntry.CampaignRetried) => null,
             ActivityState.Assigned when IsCheck(entry, activity, lifecycle, change) =>
                 OnCheck(entry, activity, lifecycle, change),
             ActivityState.Created when lifecycle.IsCheck && lifecycle.State.IsOpen() =>

@@ -67,6 +67,12 @@ internal sealed class SteeringChecker
             }
         }
 
+        if (change.State == ActivityState.Failed && graph.Settings.IsOpen
+            && change.Facts.IsRetried != campaign.Activity(change.Activity).Attempt > change.Attempt)
+        {
+            return $"the program of {graph.Id} cannot tell whether activity {change.Activity} has ended";
+        }
+
         if (change.State == ActivityState.Completed && graph.Settings.IsOpen
             && campaign.ValueOf(change.Activity, change.Attempt) is { } value)
         {

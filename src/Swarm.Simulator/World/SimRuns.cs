@@ -24,6 +24,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Plays the programs of open campaigns; null if there are none.</summary>
     internal SimSteering? Steering { get; set; }
 
+    /// <summary>Asks for the starts of the activities that have only one.</summary>
+    internal SimStarts? Starts { get; set; }
+
     /// <summary>Makes runs fail for good; null if no activity can run without an input.</summary>
     internal SimSurvivors? Survivors { get; set; }
 
@@ -183,6 +186,17 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     }
 
     private void Execute(SimProcess process, RunOrder order)
+    {
+        if (order.Spec.StartsOnce)
+        {
+            Starts!.Claim(process, order, () => StartProgram(process, order));
+            return;
+        }
+
+        StartProgram(process, order);
+    }
+
+    private void StartProgram(SimProcess process, RunOrder order)
     {
         process.Post(new AgentInput.RunAdvanced(
             new RunReport(order.Activity, order.Attempt, ActivityState.Running)));

@@ -52,6 +52,14 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         Step($"bad{round}") with { Retries = 0 },
         Step($"choose{round}", round % 3 == 0 ? $"bad{round}" : $"measure{round}"),
         Step($"spare{round}") with { ExpectedTime = TimeSpan.FromSeconds(3) },
+        Step($"rest{round}", $"measure{round}") with { Pause = new(round * 700_000, 0) },
+        Step($"ablate{round}", $"rest{round}") with
+        {
+            StartsOnce = true,
+            Retries = 0,
+            Lease = TimeSpan.FromSeconds(round - 1),
+            ExpectedTime = TimeSpan.FromSeconds(2),
+        },
     ];
 
     /// <summary>Starts the program of an attempt. It does not notice the end of that attempt.</summary>

@@ -122,6 +122,7 @@ internal sealed class SimWorld
         Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
         Runs.Steering = options.IsSteered ? new SimSteering(this, Stream(seed, 101)) : null;
+        Runs.Starts = new SimStarts(this);
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         _remakes = options.IsRemaking ? new SimRemakes(this, Stream(seed, 90)) : null;
         _retention = options.HasRetention ? new SimRetention(this, Stream(seed, 97)) : null;

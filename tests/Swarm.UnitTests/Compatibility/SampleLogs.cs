@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Simulation;
 using Swarm.Simulation.World;
@@ -11,7 +12,8 @@ internal static class SampleLogs
     // Any seed does whose Byzantine agents append nothing that the wire format refuses.
     private const ulong Seed = 4;
 
-    internal static IReadOnlyList<string> Names { get; } = ["scripted", "resumed", "dynamic"];
+    internal static IReadOnlyList<string> NamesOf(int protocol) => protocol < ProtocolVersion.OpenCampaigns
+        ? ["scripted", "resumed", "dynamic"] : ["scripted", "resumed", "dynamic", "steered"];
 
     internal static IReadOnlyList<AgentInput.LogEntryRead> Make(string name, int protocol)
     {
@@ -22,6 +24,7 @@ internal static class SampleLogs
             "scripted" => ScriptedLog.Of(protocol),
             "resumed" => Simulate(options with { IsResuming = true }),
             "dynamic" => Simulate(options with { IsDynamic = true, IsUpgrading = true, Protocol = protocol - 1 }),
+            "steered" => Simulate(options with { IsSteered = true }),
             _ => throw new ArgumentException($"There is no sample log '{name}'.", nameof(name)),
         };
     }

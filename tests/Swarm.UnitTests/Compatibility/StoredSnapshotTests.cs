@@ -24,7 +24,7 @@ public sealed class StoredSnapshotTests
             TheoryData<int, string> logs = [];
             for (int protocol = ProtocolVersion.Snapshots; protocol <= ProtocolVersion.Latest; protocol++)
             {
-                foreach (string name in SampleLogs.Names)
+                foreach (string name in SampleLogs.NamesOf(protocol))
                 {
                     logs.Add(protocol, name);
                 }

@@ -16,8 +16,29 @@ internal static class LogEntryGenerators
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             PolicyChanged, QueueAdvised, CopiesChanged, Retention, WorkersOffered,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
-            ReplicaReported, Deleted, SnapshotRequested, SnapshotSigned, ApprovalDecided,
+            ReplicaReported, Deleted, SnapshotRequested, SnapshotSigned, ApprovalDecided, Appended,
             TriggerAdded, TriggerUpdated, TriggerRequested, SiteEntryGenerators.All);
+
+    private static Gen<LogEntry> Appended =>
+        from graph in CampaignGenerators.Graphs.Resize(4)
+        from number in Gen.Choose(1, 1000)
+        from writer in ValueGenerators.Longs
+        from state in Gen.Elements(
+            ProgramState.Running, ProgramState.Absent, ProgramState.Completed, ProgramState.Failed)
+        let append = new CampaignAppend(graph.Id, number, writer)
+        {
+            Activities = graph.Activities,
+            Files = graph.Files,
+            Canceled = ["unwanted"],
+            Handled = ["seen", "too"],
+            State = state,
+            Message = "why",
+        }
+        select (LogEntry)(AppendEntryCodec.Read(Swarm.Protocol.AppendCodec.Encode(append)) with
+        {
+            Append = append,
+            Attempt = number % 2 == 0 ? new Attempt(number) : null,
+        });
 
     private static Gen<LogEntry> PolicyChanged =>
         from objectives in ValueGenerators.Texts
