@@ -56,6 +56,7 @@ internal sealed partial class LifecycleChecker
         }
 
         ActivitySpec spec = _graphs[activity.Campaign].Activities[activity.Index];
+        lifecycle.WasPinned |= spec.StartsOnce;
         lifecycle.WasPinned |= spec.Inputs.Any(input => input.Ref is DataRef.At) || !view.Members.Any(
             other => other.Agent != lifecycle.Holder.Agent && other.Capabilities.CanRun(other.Agent, spec));
     }

@@ -96,7 +96,7 @@ internal sealed class RemakeChecker
         _results.Remove(id);
         _reused.Remove(id);
         ActivitySpec spec = _graphs[id.Campaign].Activities[id.Index];
-        if (change.State == ActivityState.Completed && spec.Hook is null)
+        if (change.State == ActivityState.Completed && spec is { Hook: null, StartsOnce: false })
         {
             _results[id] = change.Attempt;
             if (spec.IsIntermediate && change.Figures is { IsReused: true })

@@ -5,7 +5,8 @@ namespace Swarm.Simulation.Checkers;
 
 /// <summary>
 /// When a campaign completes, each activity has read the present outputs of its producers, and not a version that was
-/// lost and made again. That holds for campaigns that were accepted under protocol 10.
+/// lost and made again. That holds for campaigns that were accepted under protocol 10. An activity that starts at most
+/// once keeps its result, so the new version must come with a warning.
 /// </summary>
 internal sealed class VersionChecker
 {
@@ -41,6 +42,14 @@ internal sealed class VersionChecker
             return read.Where(one => campaign.Activity(one.Key.Producer).Outputs!.Digest != one.Value)
                 .Select(one => $"{change.Campaign} is completed, although activity {one.Key.Reader} has read an "
                     + $"earlier result of activity {one.Key.Producer}").FirstOrDefault();
+        }
+
+        if (change is { Activity: >= 0, State: ActivityState.Completed, Message.Length: > 0 })
+        {
+            foreach (int child in campaign.Graph.Children(change.Activity))
+            {
+                _ = campaign.Graph.Activities[child].StartsOnce && read.Remove((child, change.Activity));
+            }
         }
 
         if (change is { Activity: >= 0, State: ActivityState.Assigned }

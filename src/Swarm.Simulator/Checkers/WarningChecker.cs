@@ -24,6 +24,9 @@ internal static class WarningChecker
             where finished.Runs.Where(run => run.Activity == id && run.Attempt == change.Attempt)
                 .Select(run => run.Outcome).FirstOrDefault() is ActivityOutcome.Succeeded succeeded
                 && change.Message != (isKept ? succeeded.Warning : "")
+            let graph = queries.Find(id.Campaign)!.Graph
+            where change.Attempt == Attempt.First
+                || !graph.Children(id.Index).ToArray().Any(reader => graph.Activities[reader].StartsOnce)
             select $"{id} completed with the warning '{change.Message}' under protocol {queries.Protocol}")
             .FirstOrDefault();
     }

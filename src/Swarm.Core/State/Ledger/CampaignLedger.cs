@@ -708,6 +708,7 @@ internal sealed partial class CampaignLedger
             _finder.Add(campaign, index);
         }
 
+        succeeded = succeeded.WithWarning(OutdatedReaders.WarnOfSingleStarts(campaign, index));
         ChangeReason reason = _protocol >= ProtocolVersion.Warnings ? ChangeReason.Of(succeeded) : ChangeReason.None;
         RecordChange(campaign, index, ActivityState.Completed, applied, reason with { Figures = succeeded.Figures });
         campaign.Reuse.Outdated.Remove(index);
@@ -976,8 +977,9 @@ internal sealed partial class CampaignLedger
                 {
                     OnParentEnded(campaign, child, applied);
                 }
-                else if (!campaign.Activities[child].State.IsFinal())
+                else if (!campaign.Activities[child].State.IsFinal() && !campaign.Starts.IsUsed(child))
                 {
+                    // A single start that is under way has its inputs, and is not wasted.
                     Close(campaign, child, false, applied);
                     Finish(
                         campaign, child, ActivityState.Skipped, new ChangeReason(ErrorCode.Skipped, because), applied);

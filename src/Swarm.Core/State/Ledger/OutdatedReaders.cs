@@ -104,6 +104,23 @@ internal static class OutdatedReaders
         }
     }
 
+    /// <summary>Says that a single start has read other content than a producer has just made; else empty.</summary>
+    internal static string WarnOfSingleStarts(CampaignRecord campaign, int producer)
+    {
+        foreach (int reader in campaign.Activities[producer].Attempt == Attempt.First
+            ? [] : campaign.Graph.Children(producer))
+        {
+            if (campaign.Starts.IsUsed(reader) && !MissingInputs.IsUnsuccessful(campaign.Activities[reader].State)
+                && HasOtherInput(campaign, reader, producer))
+            {
+                return $"its outputs differ from those that '{campaign.Graph.Activities[reader].Name}' has read, "
+                    + "which starts at most once and keeps its result";
+            }
+        }
+
+        return "";
+    }
+
     /// <summary>Why something that depends on a producer starts again.</summary>
     internal static string Explain(CampaignRecord campaign, int producer) =>
         $"'{campaign.Graph.Activities[producer].Name}' was made again, and its outputs differ";

@@ -154,6 +154,30 @@ public sealed class SingleStartTests
         Assert.InRange(left, LeaseRule.IrreplaceableMicros - 10_000_000, LeaseRule.IrreplaceableMicros);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void It_runs_on_whatever_becomes_of_an_input_that_is_made_again(bool isRemade)
+    {
+        CampaignRecord campaign = _log.Submit(
+            null, SteeringLog.Step("spot"), SteeringLog.Step("measure", "spot") with { StartsOnce = true });
+        _log.Complete(campaign, 0);
+        (ActivityId, Attempt) run = Start(campaign, 1, _log.B);
+        _log.Builder.Read(
+            "a", new LogEntry.CampaignRetried(campaign.Graph.Id, []) { Lost = [new(0, Attempt.First, true)] });
+
+        _log.Builder.Run(
+            campaign.Graph,
+            0,
+            isRemade ? SteeringLog.Success(1) : new ActivityOutcome.Failed(ErrorCode.ExitCode, "bad", RunFigures.None));
+        Assert.StartsWith(
+            isRemade ? "its outputs differ from those that 'measure' has read" : "bad",
+            Assert.Single(_log.Builder.LastResult.Changes).Message);
+        _log.Builder.End(run, _log.B, SteeringLog.Success());
+
+        Assert.Equal((Completed, isRemade ? Completed : Failed), (campaign.Activities[1].State, campaign.State));
+    }
+
     [Fact]
     public void An_older_protocol_ignores_the_setting()
     {
