@@ -30,6 +30,9 @@ internal sealed class StateComparer
         "ReadySet.Override", "ReadyQueue._order", "FairShareTable._changes",
         "Group.Sample", "ReuseRecord.BundledDigests", "DeadlineGroup._expected",
 
+        // Only the agent that makes an append reads them, to check it.
+        "CampaignGraph.Latest", "CampaignGraph.LatestFiles",
+
         // The keys of the ready set and of the deadline table have it, where it is in use.
         "ActivityRecord._urgencyOrDeadline",
     ];

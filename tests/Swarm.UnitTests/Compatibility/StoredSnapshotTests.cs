@@ -61,7 +61,8 @@ public sealed class StoredSnapshotTests
         Dictionary<CampaignId, IReadOnlyList<CampaignChange>> changes = stored.Image.Loaded.Campaigns
             .Select(SavedCampaignCodec.Read).Concat(archived).ToDictionary(one => one.Image.Id, one => one.Changes);
 
-        Assert.Null(StateComparer.Compare(replay.State, loaded));
+        string? difference = StateComparer.Compare(replay.State, loaded);
+        Assert.True(difference is null, difference);
         Assert.All(changes, one => Assert.Equal(replay.ChangesOf(one.Key), one.Value));
         EncodedSnapshot saved = EncodedSnapshot.Of(
             loaded.Save(), archived.Select(one => CampaignRecord.Load(one.Image).Save()), id => changes[id]);
