@@ -54,7 +54,9 @@ internal sealed class RemakeChecker
     // Whether a reused intermediate counts depends on whether anybody has looked for it, which no event shows.
     private string? CheckRetry(LogEntry.CampaignRetried retried, List<AgentEvent> events, CoreQueries queries)
     {
-        SortedSet<ActivityId> reported = queries.Protocol < 10 ? [] :
+        bool isAborted =
+            queries.HeaderOf(retried.Campaign)?.Program.State is ProgramState.Failed or ProgramState.Canceled;
+        SortedSet<ActivityId> reported = queries.Protocol < 10 || isAborted ? [] :
         [
             .. from lost in retried.Lost
                let id = new ActivityId(retried.Campaign, lost.Producer)

@@ -60,6 +60,11 @@ internal sealed class SteeringChecker
 
         if (change.Activity == graph.Program)
         {
+            if (history.IsOpen && change is { State: ActivityState.Failed, Code: ErrorCode.Signal })
+            {
+                return $"the killed program of {graph.Id} does not continue";
+            }
+
             history.Holder = change.State.IsOpen() ? (change.Agent!.Value, change.Attempt) : null;
             if (history.IsOpen && change.State.IsFinal())
             {

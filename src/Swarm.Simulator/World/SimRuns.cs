@@ -88,7 +88,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             return;
         }
 
-        if (order.Spec.Checkpoint is not null)
+        if (order.Spec is not { Checkpoint: null, Steers: null })
         {
             _checkpointing[(order.Activity, order.Attempt)] = order;
         }

@@ -23,7 +23,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
     private readonly Dictionary<CampaignId, Seen> _campaigns = [];
     private long _writers;
 
-    /// <summary>A drawn campaign that stays open, with a hook of its end.</summary>
+    /// <summary>A drawn campaign that stays open, mostly with a hook of its end.</summary>
     internal LogEntry.CampaignSubmitted AddTo(LogEntry.CampaignSubmitted campaign)
     {
         CampaignGraph graph = campaign.Graph;
@@ -33,11 +33,12 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         {
             Steers = new(new() { Plugins = ["noop"], MaxActivities = graph.Activities.Count + 40 }, [Secret]),
             Retries = 0,
-            ExpectedTime = TimeSpan.FromSeconds(15),
+            ExpectedTime = TimeSpan.FromSeconds(3 + rng.Below(12)),
             TimeLimit = TimeSpan.FromSeconds(60),
             Resources = new(1),
         };
-        ActivitySpec[] specs = [.. graph.Activities, Step("closing") with { Hook = new(HookEvent.End) }];
+        ActivitySpec[] specs = [.. graph.Activities];
+        specs = rng.Below(3) > 0 ? [.. specs, Step("closing") with { Hook = new(HookEvent.End) }] : specs;
         specs = isHosted ? [.. specs, program] : specs;
         return campaign with
         {
@@ -71,13 +72,17 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         }
     }
 
-    /// <summary>A result as the steps of a program give it. A program that is not done has lost its host.</summary>
+    /// <summary>A result as the steps of a program give it. A program that is not done was killed or moved.</summary>
     internal RunResult Complete(RunOrder order, RunResult result) =>
         result.Outcome is not ActivityOutcome.Succeeded ? result
         : order.Spec.Name.StartsWith("bad", StringComparison.Ordinal)
             ? result with { Outcome = new ActivityOutcome.Failed(ErrorCode.BadReference, "no file", RunFigures.None) }
         : order.Spec.Steers is not null && _campaigns[order.Activity.Campaign].Progress.IsOpen
-            ? result with { Outcome = new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining") }
+            ? result with
+            {
+                Outcome = rng.Below(2) == 0 ? new ActivityOutcome.Failed(ErrorCode.Signal, "killed", RunFigures.None)
+                    : new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining"),
+            }
         : result;
 
     /// <summary>Follows the log, as a program's watch does.</summary>

@@ -27,11 +27,11 @@ internal sealed class SoloSwarm
 
     internal SoloSwarm(
         Func<RecordedProcess, InputRecorder>? record = null, AllowPolicy? allow = null, long lastsMicros = 0,
-        Resources? offers = null)
+        Resources? offers = null, string[]? plugins = null)
     {
         Settings = new()
         {
-            Capabilities = new Capabilities(["noop"], [], [], offers ?? Resources.OneCore, 1000)
+            Capabilities = new Capabilities(plugins ?? ["noop"], [], [], offers ?? Resources.OneCore, 1000)
             {
                 Allow = allow ?? AllowPolicy.AllUsers,
                 EndsMicros = lastsMicros == 0 ? 0 : Epoch + lastsMicros,

@@ -212,7 +212,9 @@ internal sealed partial class LocalRunQueue(
 
     private void Start(Run run, RunOrder order, Instant now, Outbox outbox)
     {
-        _used = run.Worker is null ? _used.Plus(order.Spec.Resources) : _used;
+        // A campaign's program only waits for its steps, which may need all cores.
+        run.IsParked = order.Spec.Steers is not null;
+        _used = run is { Worker: null, IsParked: false } ? _used.Plus(order.Spec.Resources) : _used;
         run.State = ActivityState.StagingIn;
         run.Since = now;
         if (run.Worker is { } worker)

@@ -842,11 +842,6 @@ internal sealed partial class CampaignLedger
             AwaitAgain(campaign, child, producer, campaign.Activities[producer].Outputs!, applied);
         }
 
-        if (campaign.Activities[producer] is { Outputs.Content: { } value, Attempt: var attempt })
-        {
-            campaign.Program?.FirstValues.TryAdd(producer, (attempt, value));
-        }
-
         campaign.SetOutputs(producer, null);
         campaign.Reuse.Forget(producer);
     }

@@ -194,6 +194,11 @@ internal sealed partial class CampaignRecord
     /// <summary>Sets or removes an activity's outputs.</summary>
     internal void SetOutputs(int index, OutputManifest? outputs)
     {
+        if (Activities[index] is { Outputs.Content: { } value, Attempt: var attempt })
+        {
+            Program?.FirstValues.TryAdd(index, (attempt, value));
+        }
+
         _loggedBytes += (outputs?.Content?.Length ?? 0) - (Activities[index].Outputs?.Content?.Length ?? 0);
         Activities[index].Outputs = outputs;
     }

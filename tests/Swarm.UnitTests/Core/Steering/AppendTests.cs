@@ -187,6 +187,60 @@ public sealed class AppendTests
     }
 
     [Fact]
+    public void A_program_that_makes_progress_outlasts_any_number_of_kills()
+    {
+        Open(s_program with { Steers = new(new() { Plugins = ["noop"] }, []) });
+
+        for (int round = 0; round < 2 * _log.Builder.State.Limits.MaxReleases; round++)
+        {
+            MemberKey host = new[] { _log.A, _log.B, _log.C }[round % 3];
+            (ActivityId program, Attempt attempt) = _log.Builder.Assign(Campaign.Graph, 0, host);
+            Assert.Null(Append(Next with { Activities = [Step($"round{round}")] }, host.Agent.Text, attempt));
+            _log.Builder.End(
+                (program, attempt), host, new ActivityOutcome.Failed(ErrorCode.Signal, "", RunFigures.None));
+        }
+
+        Assert.Equal((Queued, true), (Campaign.Activities[0].State, Campaign.IsOpen));
+    }
+
+    [Fact]
+    public void Its_host_can_have_lost_results_made_again_but_not_failures_or_single_starts()
+    {
+        Open(s_program, Step("lost"), Step("bad"), Step("once") with { StartsOnce = true });
+        _log.Complete(Campaign, 1);
+        _log.Fail(Campaign, 2);
+        _log.Builder.Run(Campaign.Graph, 3, _log.C, Success());
+        LogEntry.CampaignRetried retried = new(s_id, [2, 3])
+        {
+            Attempt = _log.Builder.Assign(Campaign.Graph, 0, _log.B).Attempt,
+            Lost = [new(1, Attempt.First, true), new(3, Attempt.First, true)],
+        };
+
+        _log.Builder.Read("c", retried);
+        Assert.Equal("its author does not run the campaign's program", _log.Builder.LastResult.IgnoreReason);
+        _log.Builder.Read("b", retried);
+
+        Assert.Equal([Assigned, Queued, Failed, Completed], StatesOf(Campaign));
+        Assert.True(Campaign.Starts.IsUsed(3));
+    }
+
+    [Fact]
+    public void The_program_leaves_all_cores_of_its_agent_to_the_steps()
+    {
+        SoloSwarm swarm = new(plugins: [Expansion.Plugin, "noop"]);
+        swarm.Append(Submission([s_program with { Resources = new(MilliCores: 1) }]));
+        swarm.Pass(1_000_000);
+
+        swarm.Append(new LogEntry.CampaignAppended(new(s_id, 1, 7) { Activities = [Step("whole")] }, default, 1)
+        {
+            Attempt = Attempt.First,
+        });
+        swarm.Pass(1_000_000);
+
+        Assert.Equal(["program", "whole"], swarm.Runs.Select(run => run.Spec.Name));
+    }
+
+    [Fact]
     public void A_cancellation_ends_it_although_all_its_steps_have_completed()
     {
         Open(Step("first"));
