@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
-using Google.Protobuf;
-using Swarm.Protocol;
 using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Authoring;
 
@@ -95,7 +94,7 @@ internal sealed class OpenDraft
         return Array.ConvertAll(activities, activity =>
         {
             using DigestBuilder digest = new();
-            digest.Append(ActivityWriter.Write(EssenceOf(activity)).ToByteArray());
+            digest.Append(CampaignBytes.Encode(EssenceOf(activity)));
             foreach (CarriedFile file in activity.WithBodies().SelectMany(one => one.Inputs).Select(input => input.Ref)
                 .OfType<DataRef.Relative>().SelectMany(bundled => below[BodyCheck.BundledFor(bundled).Path]))
             {

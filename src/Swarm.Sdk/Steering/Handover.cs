@@ -4,7 +4,6 @@ using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 using Swarm.Sdk.Functions.Values;
 using Swarm.Sdk.Wire;
-using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Steering;
 
@@ -49,7 +48,7 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
     /// <param name="client">The connection.</param>
     /// <param name="recorded">What an earlier run has added; null if the campaign is new.</param>
     /// <exception cref="SwarmException">The swarm cannot run it or its first steps, or it takes another path.</exception>
-    internal async Task SendAsync(SwarmClient client, V1.ProgramPage? recorded)
+    internal async Task SendAsync(SwarmClient client, RecordedProgram? recorded)
     {
         FrozenCampaign program = await FreezeAsync().ConfigureAwait(false);
         if (recorded is null)
@@ -63,7 +62,7 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         Replay replay = new(id, recorded);
         _ = replay.FindNew(first.Graph.Activities);
         IReadOnlyList<string> warnings = [];
-        if (!recorded.InSwarm && recorded.State != V1.ProgramState.Completed)
+        if (!recorded.InSwarm && recorded.State != ProgramState.Completed)
         {
             LocalFile[] files = [.. program.Files.Where(file => !replay.Files.ContainsKey(file.Carried.Path))];
             CampaignAppend append = new(id, recorded.Appends + 1, Random.Shared.NextInt64(1, long.MaxValue))

@@ -182,13 +182,10 @@ internal sealed class OpenCampaign
 
     private async Task StopOnFailureAsync(Task work)
     {
-        try
+        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!work.IsCompletedSuccessfully)
         {
-            await work.ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            Stop(failure);
+            Stop(work.Exception?.InnerException ?? new TaskCanceledException(work));
         }
     }
 

@@ -1,7 +1,6 @@
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Wire;
-using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Steering;
 
@@ -37,7 +36,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
 
         await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
         SwarmClient client = given ?? SwarmClient.Connect();
-        V1.ProgramPage? recorded = mayExist ? await ReadAsync(client, id).ConfigureAwait(false) : null;
+        RecordedProgram? recorded = mayExist ? await ReadAsync(client, id).ConfigureAwait(false) : null;
         if (recorded is not null)
         {
             RequireContinuable(id, campaign.Name, recorded, isHandedOver);
@@ -63,12 +62,12 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
 
         return new(new(client, id, ownsClient: given is null) { Warnings = warnings }, draft, new(id, recorded), last)
         {
-            IsOpen = recorded?.State != V1.ProgramState.Completed,
+            IsOpen = recorded?.State != ProgramState.Completed,
             Repeated = recorded is null ? null : frozen,
         };
     }
 
-    private static Task<V1.ProgramPage?> ReadAsync(SwarmClient client, CampaignId id)
+    private static Task<RecordedProgram?> ReadAsync(SwarmClient client, CampaignId id)
     {
         ProgramClient program = new(client, id);
         return HostedProgram.IsRunning
@@ -102,17 +101,17 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         static string LaterId((string Id, int Count) of) => $"{of.Id[..Math.Min(of.Id.Length, 56)]}-{of.Count}";
     }
 
-    private static void RequireContinuable(CampaignId id, string name, V1.ProgramPage recorded, bool isHandedOver)
+    private static void RequireContinuable(CampaignId id, string name, RecordedProgram recorded, bool isHandedOver)
     {
         // In a trigger, the name may have the date.
         bool isHosted = HostedProgram.IsRunning;
-        string? problem = (recorded.Name != name && !isHosted) || recorded.State == V1.ProgramState.None
+        string? problem = (recorded.Name != name && !isHosted) || recorded.State == ProgramState.None
                 ? "belongs to another program. Use another id"
-            : recorded is { InSwarm: true, State: V1.ProgramState.Running or V1.ProgramState.Absent }
+            : recorded is { InSwarm: true, State: ProgramState.Running or ProgramState.Absent }
                 && !isHosted && !isHandedOver
                 ? $"has its program in the swarm. Follow it with 'swarm campaign watch {id}'"
-            : recorded.State is V1.ProgramState.Failed or V1.ProgramState.Canceled
-                ? $"{(recorded.State == V1.ProgramState.Failed ? "has failed" : "was canceled")}, and cannot be "
+            : recorded.State is ProgramState.Failed or ProgramState.Canceled
+                ? $"{(recorded.State == ProgramState.Failed ? "has failed" : "was canceled")}, and cannot be "
                     + $"continued. Run the file with --resume {id} in place of --id, which reuses its completed steps"
             : null;
         if (problem is not null)

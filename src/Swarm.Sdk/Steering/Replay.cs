@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swarm.Protocol;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Steering;
 
@@ -7,11 +7,11 @@ namespace Swarm.Sdk.Steering;
 /// Compares the steps of a program that runs again with those that its campaign has. New steps must wait until the
 /// program has added all of those again, because only then is it known to be on the same path.
 /// </summary>
-internal sealed class Replay(CampaignId id, Protocol.V1.ProgramPage? recorded)
+internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _missing =
-        (recorded?.Steps.Zip(recorded.Declarations) ?? []).ToDictionary(StringComparer.Ordinal);
+        (recorded?.Steps ?? []).ToDictionary(StringComparer.Ordinal);
 
     private (string Step, string Place)? _firstNew;
 
@@ -35,7 +35,7 @@ internal sealed class Replay(CampaignId id, Protocol.V1.ProgramPage? recorded)
 
     /// <summary>The bundled files that the campaign had, by their paths.</summary>
     internal IReadOnlyDictionary<string, CarriedFile> Files { get; } =
-        (recorded?.Files ?? []).Select(ModelCodec.Decode).ToDictionary(file => file.Path, StringComparer.Ordinal);
+        (recorded?.Files ?? []).ToDictionary(file => file.Path, StringComparer.Ordinal);
 
     /// <summary>Those of some steps that the campaign does not have.</summary>
     /// <exception cref="SwarmException">It has another step of such a name, or is closed.</exception>
@@ -56,7 +56,7 @@ internal sealed class Replay(CampaignId id, Protocol.V1.ProgramPage? recorded)
                 }
             }
 
-            if (added is [var first, ..] && recorded?.State == Protocol.V1.ProgramState.Completed)
+            if (added is [var first, ..] && recorded?.State == ProgramState.Completed)
             {
                 throw Stop($"it adds {Name(first.Name)}{Place()}, which the first run did not");
             }

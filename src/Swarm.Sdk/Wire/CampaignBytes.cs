@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Swarm.Protocol;
 
 namespace Swarm.Sdk.Wire;
@@ -12,6 +13,8 @@ internal static class CampaignBytes
 
     /// <exception cref="SwarmException">The campaign exceeds a limit.</exception>
     internal static ReadOnlyMemory<byte> Encode(CampaignGraph graph) => CampaignCodec.Encode(graph);
+
+    internal static byte[] Encode(ActivitySpec activity) => ActivityWriter.Write(activity).ToByteArray();
 
     /// <exception cref="SwarmException">The bytes are not a valid campaign.</exception>
     internal static CampaignGraph Decode(ReadOnlyMemory<byte> bytes) => CampaignCodec.Decode(bytes);

@@ -16,7 +16,7 @@ internal sealed class ProgramClient(SwarmClient client, CampaignId campaign)
 
     /// <summary>All pages of what the program has added, as one; null if the campaign does not exist.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or the campaign is another user's.</exception>
-    internal async Task<V1.ProgramPage?> ReadAsync(bool onlyState, CancellationToken cancellationToken)
+    internal async Task<RecordedProgram?> ReadAsync(bool onlyState, CancellationToken cancellationToken)
     {
         V1.ProgramPage whole = new();
         try
@@ -33,7 +33,7 @@ internal sealed class ProgramClient(SwarmClient client, CampaignId campaign)
             return null;
         }
 
-        return whole;
+        return new(whole);
     }
 
     /// <summary>Uploads some files and then appends. It waits through an outage for as long as a watch does.</summary>

@@ -1,0 +1,29 @@
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>What the program of a campaign has added to it so far.</summary>
+internal sealed class RecordedProgram(V1.ProgramPage whole)
+{
+    internal string Name => whole.Name;
+
+    internal ProgramState State => (ProgramState)whole.State;
+
+    /// <summary>Whether an agent runs the program.</summary>
+    internal bool InSwarm => whole.InSwarm;
+
+    /// <summary>The number of the last append.</summary>
+    internal int Appends => whole.Appends;
+
+    /// <summary>The run of the program that made it.</summary>
+    internal long Writer => whole.Writer;
+
+    /// <summary>The number of the campaign's last event.</summary>
+    internal long LastChange => whole.LastChange;
+
+    /// <summary>The names and the declarations of the steps.</summary>
+    internal IEnumerable<(string Name, long Declaration)> Steps => whole.Steps.Zip(whole.Declarations);
+
+    internal IEnumerable<CarriedFile> Files => whole.Files.Select(ModelCodec.Decode);
+}
