@@ -72,7 +72,7 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
     {
         lock (_lock)
         {
-            string expected = Name(recorded!.Steps.FirstOrDefault(_missing.ContainsKey, ""));
+            string expected = Name(recorded!.Steps.Select(step => step.Name).FirstOrDefault(_missing.ContainsKey, ""));
             return Stop(_firstNew is var (step, place) ? $"it adds {Name(step)}{place} in place of {expected}"
                 : $"it ends before it has added {expected}");
         }

@@ -10,6 +10,7 @@ namespace Swarm.Simulation.Checkers;
 internal sealed class UsageChecker
 {
     private readonly Dictionary<(ActivityId, Attempt), CampaignChange> _canceled = [];
+    private readonly HashSet<(ActivityId, Attempt)> _archived = [];
 
     /// <summary>Checks the events of an entry; returns the violation, or null.</summary>
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
@@ -39,16 +40,23 @@ internal sealed class UsageChecker
             }
         }
 
+        if (entry.Event is LogEntry.SnapshotRequested)
+        {
+            _archived.UnionWith(_canceled.Keys
+                .Where(key => queries.HeaderOf(key.Item1.Campaign)?.Location != default(ArchiveLocation)));
+        }
+
         return entry.Event is LogEntry.Running running && !events.Any(seen => seen is AgentEvent.EntryIgnored)
             ? FindDropped(running, queries) : null;
     }
 
-    // A campaign that has been archived may stay without the figures.
+    // A campaign that has been archived may stay without the figures, also if it is back in memory.
     private string? FindDropped(LogEntry.Running running, CoreQueries queries) => (
         from report in running.Runs
         where report.Used is not null && queries.Protocol >= ProtocolVersion.CanceledUsage
             && _canceled.GetValueOrDefault((report.Activity, report.Attempt)) is { Figures: null } change
             && change.Agent == running.Author.Agent
-            && queries.HeaderOf(report.Activity.Campaign) is { IsDeleted: false } header && header.Location == default
+            && queries.HeaderOf(report.Activity.Campaign) is { IsDeleted: false }
+            && !_archived.Contains((report.Activity, report.Attempt))
         select $"the usage of canceled attempt {report.Attempt} of {report.Activity} is dropped").FirstOrDefault();
 }

@@ -67,8 +67,10 @@ internal sealed class ReadyQueue
         _groups.TryGetValue(KeyOf(campaign, ready.Index), out Group? group) && group.Rows.Contains(ready);
 
     // It is constant while the activity is ready: an expansion adds children only to activities that have some.
-    private static bool HasData(CampaignGraph graph, int index) =>
-        graph.Activities[index].Inputs.Count > 0 || !graph.Children(index).IsEmpty;
+    // The children of a later append do not count, because they may come while it is in the queue.
+    private static bool HasData(CampaignGraph graph, int index) => graph.Activities[index].Inputs.Count > 0
+        || (graph.Children(index) is [var first, ..]
+            && graph.Activities[first].Append == graph.Activities[index].Append);
 
     private static (CampaignId Campaign, string Limits) KeyOf(CampaignRecord campaign, int index)
     {

@@ -33,7 +33,8 @@ public sealed class AppendTests
     [InlineData(3)]
     public void Simulated_programs_survive_their_hosts(ulong seed)
     {
-        Simulator simulator = new(seed, new SimOptions { IsSteered = true, HasSnapshots = true, HasValues = true });
+        Simulator simulator = new(
+            seed, new SimOptions { IsSteered = true, HasSnapshots = true, HasValues = true, IsRemaking = true });
 
         simulator.Run();
 
@@ -53,6 +54,7 @@ public sealed class AppendTests
 
         Assert.Equal([Queued, Created], StatesOf(Campaign));
         Assert.Equal((1, 7), (Campaign.Program!.Appends, Campaign.Program.Writer));
+        _log.AssertSnapshotIsExact();
     }
 
     [Fact]
