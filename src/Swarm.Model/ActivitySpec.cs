@@ -175,6 +175,9 @@ public sealed record ActivitySpec
     /// <summary>If it runs its campaign's program, what that may add; else null.</summary>
     internal ProgramBounds? Steers { get; init; }
 
+    /// <summary>What it keeps from others while it runs. A program only waits for steps, which may need all.</summary>
+    internal Resources HeldResources => Steers is null ? Resources : new(0);
+
     /// <summary>Whether that program has added it, so that its owner has signed only the bounds.</summary>
     internal bool IsUnsigned { get; init; }
 

@@ -198,8 +198,9 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 one.Campaign == activity.Campaign && AncestorsOf(activity).Contains(one.Index)) => null,
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]
-                    is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 } or { Pause: not null }
+                    is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 }
                 => null,
+            ActivityState.Created when change.Facts.Wait?.Kind == WaitKind.Time && !lifecycle.State.IsOpen() => null,
             ActivityState.Failed when change.Code == ErrorCode.AlreadyStarted
                 && _graphs[activity.Campaign].Activities[activity.Index].StartsOnce
                 && (lifecycle.State == ActivityState.Created

@@ -126,7 +126,7 @@ internal sealed class AuctionScheduler(
         }
 
         _lastWinner = winner.Agent;
-        Resources needs = campaign.Spec(activity.Index).Resources;
+        Resources needs = campaign.Spec(activity.Index).HeldResources;
         _collectors.GetValueOrDefault(bucket)?.Record(activity, winner.Agent, Recent);
         _collectors.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
         _sent.GetValueOrDefault(bucket)?.OnOpened(winner == self, needs.MilliCores);

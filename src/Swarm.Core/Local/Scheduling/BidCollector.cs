@@ -62,7 +62,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             if (state.Ledger.IsOpen(item.Activity, item.Attempt, offer.Member, out CampaignRecord campaign))
             {
                 int index = item.Activity.Index;
-                offer.Take(item.Activity, campaign.Spec(index).Resources, RunMicros(campaign, index));
+                offer.Take(item.Activity, campaign.Spec(index).HeldResources, RunMicros(campaign, index));
             }
         }
     }
@@ -259,7 +259,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             scan.TakePlaces(campaign, index);
             if (_offers.TryGetValue(item.Winner.Agent, out ReceivedBid? offer) && offer.Member == item.Winner)
             {
-                offer.Reserve(item, campaign.Spec(index).Resources, RunMicros(campaign, index), state.AppliedSequence);
+                offer.Reserve(
+                    item, campaign.Spec(index).HeldResources, RunMicros(campaign, index), state.AppliedSequence);
             }
         }
     }

@@ -59,7 +59,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         }
 
         // A run that waits for memory or a GPU uses no core.
-        Resources needs = campaign.Spec(index).Resources;
+        Resources needs = campaign.Spec(index).HeldResources;
         record.HeldMemoryBytes += needs.MemoryBytes;
         record.HeldGpus += needs.Gpus;
         HeldRun run = new(StartOf(campaign.Graph, index, needs, brokerMicros), index)

@@ -1056,7 +1056,7 @@ internal sealed partial class CampaignLedger
         campaign.Set(index, ActivityState.Assigned);
         campaign.Activities[index].Holder = winner;
         campaign.Activities[index].DelayMillis = 0;
-        Hold(winner.Agent, campaign.Graph.Activities[index].Resources.MilliCores);
+        Hold(winner.Agent, campaign.Graph.Activities[index].HeldResources.MilliCores);
         Ready.OnAssigned(campaign, index);
         SetDeadline(campaign, index, _limits().StartWaitMicros);
     }
@@ -1080,7 +1080,7 @@ internal sealed partial class CampaignLedger
             else
             {
                 Ready.OnClosed(campaign, index);
-                Hold(record.Holder.Agent, -campaign.Graph.Activities[index].Resources.MilliCores);
+                Hold(record.Holder.Agent, -campaign.Graph.Activities[index].HeldResources.MilliCores);
             }
 
             applied.Closed.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, record.Holder, accepted));

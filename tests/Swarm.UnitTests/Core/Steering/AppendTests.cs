@@ -230,13 +230,8 @@ public sealed class AppendTests
     public void The_program_leaves_all_cores_of_its_agent_to_the_steps()
     {
         SoloSwarm swarm = new(plugins: [Expansion.Plugin, "noop"]);
-        swarm.Append(Submission([s_program with { Resources = new(MilliCores: 1) }]));
-        swarm.Pass(1_000_000);
 
-        swarm.Append(new LogEntry.CampaignAppended(new(s_id, 1, 7) { Activities = [Step("whole")] }, default, 1)
-        {
-            Attempt = Attempt.First,
-        });
+        swarm.Append(Submission([s_program with { Resources = new(MilliCores: 1), Priority = 1 }, Step("whole")]));
         swarm.Pass(1_000_000);
 
         Assert.Equal(["program", "whole"], swarm.Runs.Select(run => run.Spec.Name));
