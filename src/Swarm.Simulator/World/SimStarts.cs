@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.World;
 

@@ -87,7 +87,7 @@ public sealed class OlderTextsTests
     [Fact]
     public void Facts_survive_the_wire_and_a_snapshot()
     {
-        StatusFacts all = SampleFacts.All;
+        StatusFacts all = SampleFacts.All with { IsRetried = true };
 
         Assert.Equal(all, FactsCodec.Decode(FactsCodec.Encode(all)));
         Assert.Equal(all, FactsSnapshot.Load(FactsSnapshot.Save(all)));
