@@ -14,13 +14,14 @@ internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyL
     internal static ResultLayout Plain { get; } = new([], []);
 
     /// <summary>
-    /// The layout of an activity. Until its campaign has ended, a generator that waits for it may still add readers.
+    /// The layout of an activity. Until its campaign has ended, its program or a generator may still add readers.
     /// </summary>
     internal static ResultLayout Of(CampaignGraph graph, int index, bool hasEnded)
     {
         ActivitySpec activity = graph.Activities[index];
         string[] read = [.. graph.ReadOutputs[activity.Name]];
-        bool isAllRead = read.Contains("") || GathersOnlySaved(graph, activity);
+        bool isAllRead = read.Contains("") || GathersOnlySaved(graph, activity)
+            || (graph.Settings.IsOpen && !hasEnded);
         foreach (int child in hasEnded || isAllRead ? [] : graph.Children(index))
         {
             isAllRead |= graph.Activities[child].Expansion is { IsDone: false };

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swarm.Model;
 
 /// <summary>
@@ -12,11 +14,22 @@ internal static class TriggerInputs
     /// <summary>The key of the path of the firing's file in that metadata, if it has only one.</summary>
     internal const string FileKey = "trigger-file";
 
+    /// <summary>The key of the scheduled time in that metadata, in seconds since 1970.</summary>
+    internal const string TimeKey = "trigger-time";
+
+    /// <summary>The variable in which the activities find that time, in ISO 8601 and UTC.</summary>
+    internal const string TimeVariable = "SWARM_TRIGGER_TIME";
+
     /// <summary>The firing's only file.</summary>
     internal static DataRef One { get; } = new DataRef.Uri("local", "/.swarm/trigger/input");
 
     /// <summary>A folder with all files of the firing.</summary>
     internal static DataRef All { get; } = new DataRef.Uri("local", "/.swarm/trigger/incoming");
+
+    /// <summary>The value of <see cref="TimeVariable"/> in a campaign; null if no schedule has started it.</summary>
+    internal static string? TimeOf(CampaignGraph campaign) => uint.TryParse(
+        campaign.Settings.Metadata.GetValueOrDefault(TimeKey), CultureInfo.InvariantCulture, out uint time)
+        ? $"{DateTimeOffset.FromUnixTimeSeconds(time):s}Z" : null;
 
     internal static bool IsPlaceholder(ActivityInput input) => input.Ref == One || input.Ref == All;
 

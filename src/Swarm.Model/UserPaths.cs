@@ -6,6 +6,9 @@ internal static class UserPaths
     /// <summary>The reserved folder among the bundled files that stands for the root of that machine.</summary>
     internal const string Folder = ".swarm-files";
 
+    /// <summary>The reserved folder for the copies of the outputs that a campaign's program has read.</summary>
+    internal const string SeenFolder = ".swarm-seen";
+
     /// <summary>The variable of an activity that reads such files in place, as <c>file://</c> inputs.</summary>
     internal const string InPlaceVariable = "SWARM_IN_PLACE";
 

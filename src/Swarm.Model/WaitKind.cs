@@ -89,4 +89,7 @@ public enum WaitKind
 
     /// <summary>The end of the activity's own pause.</summary>
     Time = 28,
+
+    /// <summary>The program of an open campaign, which has to be run again. The subject is the campaign's id.</summary>
+    Program = 29,
 }

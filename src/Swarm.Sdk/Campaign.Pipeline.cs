@@ -18,7 +18,7 @@ public sealed partial class Campaign
     }
 
     /// <summary>What the command that started this program was told.</summary>
-    internal LaunchRequest Launch { get; init; } = LaunchRequest.OfProcess;
+    internal LaunchRequest Launch { get; set; } = LaunchRequest.OfProcess;
 
     /// <summary>See <see cref="FrozenCampaign.StepsAreLabels"/>.</summary>
     internal bool StepsAreLabels { get; init; }

@@ -23,6 +23,9 @@ public sealed partial class Campaign
     /// <summary>Whether its program has awaited a step without dispatching it.</summary>
     internal bool IsOpening { get; private set; }
 
+    /// <summary>The id that <see cref="Authoring.LaterCampaigns"/> has given it; null for none.</summary>
+    internal string? LaterId { get; set; }
+
     /// <summary>The client through which it opens; null for the default one.</summary>
     internal SwarmClient? Client { get; init; }
 

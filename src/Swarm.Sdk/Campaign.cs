@@ -293,9 +293,12 @@ public sealed partial class Campaign
     /// <summary>The same for the swarm of a client, or with null for the default one.</summary>
     internal async Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken)
     {
+        LaterCampaigns.Number(this);
         MapActivities = await MapWidth.ChooseAsync(this, client, cancellationToken).ConfigureAwait(false);
         FrozenCampaign frozen =
             await new CampaignFreezer(this, client).FreezeAsync(cancellationToken).ConfigureAwait(false);
+        LaterCampaigns.Note(frozen.Graph.Id);
+        frozen = frozen with { Warnings = [.. frozen.Warnings, .. TemplateClock.Check(this)] };
         return LatestRun is not { } earlier || frozen.Graph.Id.Text == earlier.Id || frozen.Resumes is not null ? frozen
             : frozen with
             {

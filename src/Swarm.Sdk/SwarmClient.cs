@@ -104,14 +104,20 @@ public sealed class SwarmClient : IDisposable
         string campaign, ActivityPage? page, CancellationToken cancellationToken) =>
         new OutputPager(_link).ShowAsync(ShowRequestOf(campaign, page), cancellationToken);
 
+    /// <summary>A page of a campaign's activities, without the files that it published.</summary>
+    internal async Task<CampaignReport> ShowActivitiesAsync(
+        string campaign, ActivityPage page, CancellationToken cancellationToken)
+    {
+        ShowCampaignRequest request = ShowRequestOf(campaign, page);
+        request.SkipPublished = -1;
+        return CampaignMapper.Of(await _link
+            .CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false));
+    }
+
     /// <summary>Why activities of a campaign make no progress.</summary>
     internal async Task<IReadOnlyList<Views.CampaignWait>> ListWaitsAsync(
-        string campaign, CancellationToken cancellationToken)
-    {
-        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-        return CampaignMapper.Of(await _link
-            .CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Waits;
-    }
+        string campaign, CancellationToken cancellationToken) =>
+        (await ShowActivitiesAsync(campaign, new(Limit: 1), cancellationToken).ConfigureAwait(false)).Waits;
 
     /// <summary>Resolves a campaign selector to an id.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
@@ -127,13 +133,8 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>A campaign without its activities and outputs.</summary>
-    internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken)
-    {
-        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-        return CampaignMapper.Of(
-            await _link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
-            .ConfigureAwait(false)).Summary;
-    }
+    internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken) =>
+        (await ShowActivitiesAsync(campaign, new(Limit: 1), cancellationToken).ConfigureAwait(false)).Summary;
 
     /// <summary>The caller's own campaigns of one name, newest first; at most a hundred.</summary>
     internal async Task<IReadOnlyList<CampaignSummary>> OwnCampaignsAsync(

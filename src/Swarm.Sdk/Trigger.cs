@@ -1,7 +1,10 @@
+using System.Globalization;
+using Swarm.Sdk.Authoring;
+
 namespace Swarm.Sdk;
 
 /// <summary>
-/// The new files of a campaign that <c>swarm trigger add --watch</c> starts. Pass them to
+/// The scheduled time or the new files of a campaign that a trigger starts. Pass the files to
 /// <see cref="Activity.Reads(Input[])"/>, or mention them in a command line, where they stand for their name in the working
 /// directory.
 /// </summary>
@@ -18,4 +21,15 @@ public static class Trigger
     /// <see cref="Input.As"/> names it.
     /// </summary>
     public static Input Files { get; } = new(TriggerInputs.All.ToString());
+
+    /// <summary>
+    /// The time for which this campaign was scheduled, in UTC. A function can read it, and so can a program that awaits
+    /// its steps. A script finds it in <c>SWARM_TRIGGER_TIME</c>.
+    /// </summary>
+    /// <exception cref="SwarmException">No schedule has started this code, or its step is repeatable.</exception>
+    public static DateTimeOffset Time => DateTimeOffset.TryParse(
+        Environment.GetEnvironmentVariable(TriggerInputs.TimeVariable),
+        CultureInfo.InvariantCulture,
+        DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
+        out DateTimeOffset scheduled) ? scheduled : TemplateClock.StandIn();
 }

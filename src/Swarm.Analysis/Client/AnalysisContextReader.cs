@@ -117,8 +117,9 @@ public static class AnalysisContextReader
 
         Task<IReadOnlyList<MissingResult>?> lost = TryAsync(token =>
             client.Copies.FindMissingAsync(trace.Id, null, onlyOfAbsent: !trace.State.IsFinal(), token));
-        Task<string?> commandLine = TryAsync(async token => failed.Length == 0 && await lost is not [_, ..]
-            ? "" : await LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
+        Task<string?> commandLine = TryAsync(async token =>
+            failed.Length == 0 && trace.CanRetry && await lost is not [_, ..]
+                ? "" : await LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
 
         await Task.WhenAll(
             waits, roster, history, status, sites, baselines, explanations, commands, tails, lost, commandLine);

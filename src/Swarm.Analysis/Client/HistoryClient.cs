@@ -122,7 +122,8 @@ public static class HistoryClient
     private static bool HasGrown(CampaignTrace trace, List<V1.TraceReply> replies) =>
         replies[^1].Summary.Activities > trace.Activities.Count;
 
-    // Null if the campaign grew between two pages, which changes the dependencies and kinds of earlier ones.
+    // Null if the campaign grew between two pages, which changes the dependencies and kinds of earlier ones. An open
+    // campaign may never stop growing, but its program changes no earlier step.
     private static async Task<CampaignTrace?> ReadDefinitionsAsync(
         SwarmClient client, V1.TraceReply first, CancellationToken cancellationToken)
     {
@@ -134,11 +135,14 @@ public static class HistoryClient
         while (activities.Count < summary.Activities)
         {
             V1.TraceReply next = await ReadPageAsync(client, summary.Id, activities.Count, 0, cancellationToken);
-            if (next.Summary.Activities != summary.Activities)
+            bool fits = summary.Program != V1.ProgramState.None
+                && next.Activities.Kinds.All(kind => kind < kinds.Count + next.Activities.NewKinds.Count);
+            if (next.Summary.Activities != summary.Activities && !fits)
             {
                 return null;
             }
 
+            summary = next.Summary;
             Decode(next.Activities, kinds, activities);
         }
 
@@ -173,9 +177,12 @@ public static class HistoryClient
             HasMessages = last.HasMessages,
             IsFromPegasus = last.IsFromPegasus,
             Remote = last.Summary.Remote,
+            Program = (ProgramState)last.Summary.Program,
+            ProgramFailure = last.ProgramFailure,
         };
-        return replies[0].Changes.Activities.Count == 0
+        trace = replies[0].Changes.Activities.Count == 0
             ? trace : trace.With(replies.SelectMany(reply => Decode(reply.Changes)).Take(maxChanges));
+        return trace.Excusing(last.Excused);
     }
 
     private static Task<V1.TraceReply> ReadPageAsync(

@@ -140,7 +140,8 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
 
     internal NextStep RetryStep(string text) => ResumeCommand.IsOfPegasus(context.CommandLine)
         ? new(text, ResumeCommand.Of(context.CommandLine, trace.Id, false, ""))
-        : Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
+        : trace.CanRetry ? Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}")
+        : ResumeStep();
 
     internal NextStep ResumeStep()
     {
@@ -151,7 +152,9 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
 
         if (ResumeCommand.IsOfTrigger(context.CommandLine))
         {
-            return RetryStep("Run it again; after a change of the campaign file, update the trigger instead");
+            return trace.CanRetry
+                ? RetryStep("Run it again; after a change of the campaign file, update the trigger instead")
+                : new NextStep("Update the trigger with the corrected campaign file, or wait for its next firing");
         }
 
         string command =

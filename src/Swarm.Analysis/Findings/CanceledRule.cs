@@ -11,7 +11,7 @@ internal static class CanceledRule
     internal static IEnumerable<Finding> Find(AnalysisScope scope)
     {
         TracedActivity[] canceled =
-            [.. scope.Trace.Activities.Where(one => one.State == ActivityState.Canceled)
+            [.. scope.Trace.Activities.Where(one => one is { State: ActivityState.Canceled, IsExcused: false })
                 .OrderBy(one => one.SinceMicros)];
         if (canceled.Length == 0)
         {

@@ -63,12 +63,12 @@ internal sealed class Setback
     internal string EvidenceOf(Diagnosis diagnosis) =>
         diagnosis.Evidence.Length > 0 ? AnalysisScope.Line(diagnosis.Evidence) : $"error code {Code}";
 
-    /// <summary>The setbacks of a campaign, oldest first.</summary>
+    /// <summary>The setbacks of a campaign, oldest first, apart from those that its program has dealt with.</summary>
     internal static List<Setback> Of(CampaignTrace trace)
     {
         List<Setback> all = [];
         CauseTable causes = new();
-        foreach (TracedActivity activity in trace.Activities)
+        foreach (TracedActivity activity in trace.Activities.Where(one => !one.IsExcused))
         {
             bool hasFailed = activity.State == ActivityState.Failed;
             for (int i = 0; i < activity.Attempts.Count; i++)

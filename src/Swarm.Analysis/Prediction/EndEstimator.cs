@@ -17,7 +17,8 @@ internal static class EndEstimator
     internal static EndEstimate? Estimate(CampaignTrace trace, Predictions predictions)
     {
         TracedActivity[] remaining = [.. trace.Activities.Where(activity => !activity.State.IsFinal())];
-        if (trace.State.IsFinal() || remaining.Length == 0 || remaining.Any(activity => activity.AwaitsOutage))
+        if (trace.State.IsFinal() || remaining.Length == 0 || remaining.Any(activity => activity.AwaitsOutage)
+            || trace.Program is ProgramState.Running or ProgramState.Absent)
         {
             return null;
         }

@@ -20,6 +20,9 @@ public readonly record struct ActivityCounts(
     /// <summary>How many of the queued ones wait for an outage to end.</summary>
     public int QueuedInOutage { get; init; }
 
+    /// <summary>How many of the failed ones the campaign's program has handled.</summary>
+    public int Handled { get; init; }
+
     public int Total => Completed + Reused + Failed + Canceled + Skipped + Running + Queued + Waiting;
 
     /// <summary>The counts in words, such as "25 completed (21 reused), 1 failed".</summary>
@@ -27,9 +30,10 @@ public readonly record struct ActivityCounts(
     {
         string reused = Reused > 0 ? $" ({Quantities.Count(Reused, "reused", "reused")})" : "";
         string staging = Staging > 0 ? $" ({Quantities.Count(Staging, NotStarted, NotStarted)})" : "";
+        string handled = Handled > 0 ? $" ({Quantities.Count(Handled, "handled", "handled")})" : "";
         (int Count, string State)[] parts =
         [
-            (Completed + Reused, $"completed{reused}"), (Failed, "failed"), (Canceled, "canceled"),
+            (Completed + Reused, $"completed{reused}"), (Failed, $"failed{handled}"), (Canceled, "canceled"),
             (Skipped, "skipped"), (Running, $"running{staging}"), (Queued - QueuedInOutage, "queued"),
             (CreatedInOutage + QueuedInOutage, "waiting"), (Waiting - CreatedInOutage, "created"),
         ];
@@ -40,7 +44,9 @@ public readonly record struct ActivityCounts(
 
     /// <summary>The counts with one more activity.</summary>
     public ActivityCounts Plus(Traces.TracedActivity activity) =>
-        Plus(activity.State, activity.IsReused, activity.AwaitsOutage);
+        activity is { State: ActivityState.Failed, IsExcused: true }
+            ? this with { Failed = Failed + 1, Handled = Handled + 1 }
+            : Plus(activity.State, activity.IsReused, activity.AwaitsOutage);
 
     /// <summary>The counts with one more activity in a state.</summary>
     public ActivityCounts Plus(ActivityState state, bool isReused, bool inOutage = false) => state switch

@@ -35,6 +35,15 @@ public sealed record CampaignTrace
     /// <summary>Whether it is an imported Pegasus workflow, whose author needs advice in those terms.</summary>
     public bool IsFromPegasus { get; init; }
 
+    /// <summary>The state of the program that adds its steps.</summary>
+    public ProgramState Program { get; init; }
+
+    /// <summary>Why that program has failed; empty if it has not, or because of an activity.</summary>
+    public string ProgramFailure { get; init; } = "";
+
+    /// <summary>Whether a retry can complete it, which needs all of its steps to be known.</summary>
+    public bool CanRetry => Program is not (ProgramState.Failed or ProgramState.Canceled);
+
     public ActivityState State { get; private set; }
 
     /// <summary>0 for a campaign that was not submitted.</summary>
@@ -106,6 +115,24 @@ public sealed record CampaignTrace
         }
 
         return next with { NowMicros = latest };
+    }
+
+    /// <summary>A snapshot in which the program has excused some activities. Later ones are ignored.</summary>
+    internal CampaignTrace Excusing(IEnumerable<int> excused)
+    {
+        TracedActivity[] added =
+        [
+            .. excused.Select(_activities.ElementAtOrDefault).OfType<TracedActivity>()
+                .Where(one => one is { IsExcused: false, State: ActivityState.Failed or ActivityState.Canceled }),
+        ];
+        CampaignTrace next = this with { };
+        next._activities = added.Length == 0 ? _activities : [.. _activities];
+        foreach (TracedActivity activity in added)
+        {
+            (next._activities[activity.Index] = activity.Copy()).IsExcused = true;
+        }
+
+        return next;
     }
 
     private static int[][] Invert(IReadOnlyList<ActivityDefinition> activities)

@@ -11,8 +11,20 @@ public static class CriticalPath
     {
         List<TracedActivity> path = [];
         HashSet<int> seen = [];
-        for (TracedActivity? step = Last(trace.Activities); step is not null && seen.Add(step.Index);
-            step = Last(Before(step, trace)))
+
+        // A program in the swarm is an activity too, which only waits for the others.
+        TracedActivity[] all =
+            [.. trace.Activities.Where(one => trace.Program == ProgramState.None || one.Name != ProgramActivity.Name)];
+        TracedActivity[] ended = trace.Program == ProgramState.None ? []
+            : [.. all.Where(one => one.Latest is { IsOpen: false }).OrderBy(one => one.Latest!.EndedMicros)];
+        long[] ends = Array.ConvertAll(ended, one => 2 * one.Latest!.EndedMicros);
+
+        // The program has awaited what ended last before it added a step. An odd key lies between all ends.
+        TracedActivity[] AwaitedBefore(TracedActivity step) =>
+            ~Array.BinarySearch(ends, (2 * step.AddedMicros) + 1) is > 0 and int count ? [ended[count - 1]] : [];
+
+        for (TracedActivity? step = Last(all); step is not null && seen.Add(step.Index);
+            step = Last(Before(step, trace).Concat(AwaitedBefore(step))))
         {
             path.Add(step);
         }
@@ -25,7 +37,7 @@ public static class CriticalPath
     // is ready when it is submitted.
     private static IEnumerable<TracedActivity> Before(TracedActivity step, CampaignTrace trace)
     {
-        if (step.Definition.Parents.Any())
+        if (step.Definition.Parents.Any() || (step.AddedMicros > 0 && !step.Definition.IsHook))
         {
             return step.Definition.Parents.Select(parent => trace.Activities[parent]);
         }

@@ -37,12 +37,18 @@ public sealed class TracedActivity
     /// <summary>Whether it completed with an earlier result, without running.</summary>
     public bool IsReused => State == ActivityState.Completed && Latest?.Figures?.IsReused == true;
 
+    /// <summary>Whether the campaign's program has handled its failure or canceled it, which fails nothing.</summary>
+    public bool IsExcused { get; internal set; }
+
     /// <summary>Whether it waits for its owner to approve or reject it.</summary>
     public bool AwaitsApproval => Code == ErrorCode.AwaitsApproval;
 
     /// <summary>Whether it waits between two attempts for an agent, a server or disk space, or pauses.</summary>
     public bool AwaitsOutage => (State == ActivityState.Created && Facts.Wait?.Kind == WaitKind.Time)
         || (Latest is { State: ActivityState.Created } last && Wait.Holds(State, last.Facts.Wait));
+
+    /// <summary>When a program or a block has added it; 0 if it was submitted with its campaign.</summary>
+    internal long AddedMicros { get; private set; }
 
     internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
 
@@ -68,6 +74,9 @@ public sealed class TracedActivity
             _attempts = [.. _attempts.AsSpan(..^1), lost with { Withdrawal = withdrawal }];
         }
 
+        IsExcused = false;
+        AddedMicros = SinceMicros == 0 && change is { State: ActivityState.Created, Code: ErrorCode.None }
+            ? change.Micros : AddedMicros;
         (State, SinceMicros, Code, Message) = (change.State, change.Micros, change.Code, change.Message ?? "");
     }
 

@@ -11,6 +11,7 @@ internal sealed class CampaignDisplayState
 {
     private readonly List<ActivityDisplayState> _activities = [];
     private readonly Dictionary<string, ActivityDisplayState> _byName = new(StringComparer.Ordinal);
+    private (string Name, string Plugin, string Step)[] _known = [];
     private Dictionary<string, string> _stepOf = [];
     private KeyValuePair<string, int>[] _stepSizes = [];
     private long _expectedEndTicks;
@@ -26,8 +27,7 @@ internal sealed class CampaignDisplayState
             Add(new ActivityDisplayState(activity.Name));
         }
 
-        SetSteps(
-            [.. report.Activities.Where(one => one.Step.Length > 0).Select(one => (one.Name, one.Plugin, one.Step))]);
+        AddSteps(report.Activities);
     }
 
     internal string Id { get; }
@@ -53,8 +53,11 @@ internal sealed class CampaignDisplayState
         set => Volatile.Write(ref _expectedEndTicks, value?.UtcTicks ?? 0);
     }
 
+    /// <summary>For how many of the campaign's first activities the steps are known.</summary>
+    internal int KnownSteps => _known.Length;
+
     /// <summary>Whether the campaign has activities whose steps are not known.</summary>
-    internal bool LacksSteps => _stepOf.Count < Total;
+    internal bool LacksSteps => KnownSteps < Total;
 
     /// <summary>How many activities are in each state.</summary>
     internal ActivityCounts Counts() => Count(_activities, Total);
@@ -70,6 +73,10 @@ internal sealed class CampaignDisplayState
     /// <summary>Takes the steps from the campaign's whole graph.</summary>
     internal void SetSteps(CampaignTrace graph) =>
         SetSteps([.. graph.Activities.Select(one => (one.Name, one.Definition.Kind.Plugin, one.Definition.Kind.Name))]);
+
+    /// <summary>Takes the steps of the activities that follow the known ones.</summary>
+    internal void AddSteps(IEnumerable<ActivitySummary> next) => SetSteps(
+        [.. _known, .. next.Where(one => one.Step.Length > 0).Select(one => (one.Name, one.Plugin, one.Step))]);
 
     internal void Apply(CampaignEvent change)
     {
@@ -96,6 +103,7 @@ internal sealed class CampaignDisplayState
 
     private void SetSteps((string Name, string Plugin, string Step)[] activities)
     {
+        _known = activities;
         _stepOf = activities.ToDictionary(one => one.Name, one => one.Step, StringComparer.Ordinal);
         _stepSizes = [.. StepOrder.Of(activities, one => (one.Name, one.Plugin)).CountBy(one => one.Step)];
         Total = Math.Max(Total, activities.Length);

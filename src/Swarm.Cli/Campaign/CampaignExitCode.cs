@@ -30,7 +30,8 @@ internal static class CampaignExitCode
     {
         ActivitySummary[] failed = FailedOf(report);
         return failed.Length > 0 && failed.Length == report.Summary.Failed
-            && failed.All(activity => activity.Code == ErrorCode.TimedOut);
+            && failed.Where(activity => !activity.IsExcused).Select(activity => activity.Code).Distinct().ToArray()
+                is [ErrorCode.TimedOut];
     }
 
     private static ActivitySummary[] FailedOf(CampaignReport report) =>

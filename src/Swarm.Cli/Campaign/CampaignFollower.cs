@@ -11,6 +11,8 @@ namespace Swarm.Cli.Campaign;
 /// <summary>Follows a campaign to its end: as a live display on a terminal, and as lines otherwise.</summary>
 internal sealed class CampaignFollower(SwarmClient client, CommandContext context)
 {
+    private const int MaxAddedSteps = 2000;
+
     private static readonly TimeSpan s_refresh = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_graphPause = TimeSpan.FromSeconds(2);
 
@@ -30,12 +32,17 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     /// <summary>Whether the final report needs no values of functions among its published files.</summary>
     internal bool OmitsValues { get; init; }
 
+    /// <inheritdoc cref="WaitReporter.HasProgram"/>
+    internal bool HasProgram { get; init; }
+
     /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
     internal async Task<CampaignReport> FollowAsync(string campaign, long after, CancellationToken cancellationToken)
     {
         CampaignReport begin = await client.ShowCampaignAsync(
             campaign, new ActivityPage { WithoutLoggedValues = true }, cancellationToken);
-        string id = begin.Summary.Id;
+        (string id, bool hasProgram) = (begin.Summary.Id, begin.Summary.Program != ProgramState.None);
+        LineLimit? limit = !hasProgram ? null
+            : new(after > 0 && begin.Summary.State == ActivityState.Running ? ActivityState.Running : null);
         CampaignDisplayState? board =
             context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table ? new(begin) : null;
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -43,11 +50,11 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
             : new RemainingTime(client, id, context.Time).KeepEstimatingAsync(
                 board is null ? s_lineEstimates : s_boardEstimates, end => ShowEstimate(end, board), ended.Token);
         Task waits = context.Form == Output.OutputForm.Quiet ? Task.CompletedTask
-            : new WaitReporter(client, context, id).RunAsync(ended.Token);
+            : new WaitReporter(client, context, id) { HasProgram = HasProgram }.RunAsync(begin.Waits, ended.Token);
         try
         {
             await (board is null
-                ? PrintEventsAsync(id, after, cancellationToken) : DrawAsync(board, cancellationToken));
+                ? PrintEventsAsync(id, after, limit, cancellationToken) : DrawAsync(board, hasProgram, cancellationToken));
         }
         finally
         {
@@ -71,7 +78,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         }
     }
 
-    private async Task PrintEventsAsync(string id, long after, CancellationToken cancellationToken)
+    private async Task PrintEventsAsync(string id, long after, LineLimit? limit, CancellationToken cancellationToken)
     {
         (RepeatedTries tries, RoutineEvents routine) = (new(), new());
         await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
@@ -80,7 +87,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
             if (context.Form != Output.OutputForm.Table
                 || (tries.IsNews(change) && !(IsTerse && routine.Has(change))))
             {
-                PrintEvent(change, id);
+                PrintEvent(change, id, limit);
             }
         }
 
@@ -89,11 +96,11 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     }
 
     /// <summary>Prints one event: to stderr if a table follows, or as JSON to stdout.</summary>
-    private void PrintEvent(CampaignEvent change, string id)
+    private void PrintEvent(CampaignEvent change, string id, LineLimit? limit)
     {
         if (context.Form == Output.OutputForm.Table)
         {
-            context.Terminal.WriteMessage(change.ToString());
+            context.Terminal.WriteMessage(limit?.LinesFor(change) ?? [change.ToString()]);
         }
         else if (context.Form == Output.OutputForm.Json)
         {
@@ -101,7 +108,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         }
     }
 
-    private async Task DrawAsync(CampaignDisplayState progress, CancellationToken cancellationToken)
+    private async Task DrawAsync(CampaignDisplayState progress, bool hasProgram, CancellationToken cancellationToken)
     {
         context.Terminal.HasLiveDisplay = true;
         try
@@ -113,7 +120,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
                 {
                     try
                     {
-                        await KeepDrawingAsync(progress, live, cancellationToken);
+                        await KeepDrawingAsync(progress, hasProgram, live, cancellationToken);
                         OnEnd?.Invoke();
                         await (Prints?.FinishAsync() ?? Task.CompletedTask);
                     }
@@ -141,13 +148,13 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     }
 
     private async Task KeepDrawingAsync(
-        CampaignDisplayState progress, LiveDisplayContext live, CancellationToken cancellationToken)
+        CampaignDisplayState progress, bool hasProgram, LiveDisplayContext live, CancellationToken cancellationToken)
     {
         await using IAsyncEnumerator<CampaignEvent> changes =
             client.WatchAsync(progress.Id, 0, cancellationToken).GetAsyncEnumerator(cancellationToken);
         Task<bool> next = changes.MoveNextAsync().AsTask();
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<CampaignTrace?>? graph = progress.LacksSteps ? ReadGraphAsync(progress.Id, default, ended.Token) : null;
+        Task<Action?>? graph = progress.LacksSteps ? ReadStepsAsync(progress, hasProgram, default, ended.Token) : null;
         bool hasMore = true;
         while (hasMore)
         {
@@ -172,15 +179,11 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
 
             if (graph is { IsCompleted: true })
             {
-                if (await graph is { } whole)
-                {
-                    progress.SetSteps(whole);
-                }
-
+                (await graph)?.Invoke();
                 graph = null;
             }
 
-            graph ??= progress.LacksSteps ? ReadGraphAsync(progress.Id, s_graphPause, ended.Token) : null;
+            graph ??= progress.LacksSteps ? ReadStepsAsync(progress, hasProgram, s_graphPause, ended.Token) : null;
             live.UpdateTarget(Draw(progress, context.Time.GetUtcNow()));
         }
 
@@ -188,13 +191,24 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         await (graph ?? Task.CompletedTask);
     }
 
-    // The first report has only a page of the activities, and none that are generated later.
-    private async Task<CampaignTrace?> ReadGraphAsync(string id, TimeSpan pause, CancellationToken cancellationToken)
+    // The first report has only a page of the activities, and none that are generated later. A program keeps adding
+    // some, so only those are read. The result changes the display's state, and must run in its task.
+    private async Task<Action?> ReadStepsAsync(
+        CampaignDisplayState progress, bool hasProgram, TimeSpan pause, CancellationToken cancellationToken)
     {
+        ActivityPage added = new(progress.KnownSteps, MaxAddedSteps);
+        bool lacksFew = hasProgram && progress.Total - added.Skip <= MaxAddedSteps;
         try
         {
             await Task.Delay(pause, context.Time, cancellationToken);
-            return await client.ReadGraphAsync(id, cancellationToken);
+            if (lacksFew)
+            {
+                CampaignReport next = await client.ShowActivitiesAsync(progress.Id, added, cancellationToken);
+                return () => progress.AddSteps(next.Activities);
+            }
+
+            CampaignTrace? whole = await client.ReadGraphAsync(progress.Id, cancellationToken);
+            return whole is null ? null : () => progress.SetSteps(whole);
         }
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
         {

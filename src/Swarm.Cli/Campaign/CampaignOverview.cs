@@ -50,8 +50,20 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         CampaignSummary summary = report.Summary;
         string id = summary.Id;
         bool isWhole = report.Activities.Count == summary.Activities;
+        IReadOnlyList<ActivitySummary> failed = [.. report.Activities.Where(one => one.State == ActivityState.Failed)];
+        if (failed.Count < summary.Failed
+            && await ListAsync(
+                id, new ActivityFilter { States = [ActivityState.Failed] }, MaxFetched, cancellationToken)
+                is { Count: > 0 } more)
+        {
+            failed = more;
+        }
+
         Report overview = CampaignReports.Head(
-            summary, context.Time, isWhole ? report.Activities.Count(CampaignReports.AwaitsOutage) : 0);
+            summary,
+            context.Time,
+            isWhole ? report.Activities.Count(CampaignReports.AwaitsOutage) : 0,
+            failed.Count(one => one.IsExcused));
         await RemainingTime.AddToAsync(overview, client, summary, context.Time, cancellationToken);
         if (Functions == FunctionShare.All)
         {
@@ -63,16 +75,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             await AddActivitiesAsync(overview, report, cancellationToken);
         }
 
-        IReadOnlyList<ActivitySummary> failed = [.. report.Activities.Where(one => one.State == ActivityState.Failed)];
-        if (failed.Count < summary.Failed
-            && await ListAsync(
-                id, new ActivityFilter { States = [ActivityState.Failed] }, MaxFetched, cancellationToken)
-                is { Count: > 0 } more)
-        {
-            failed = more;
-        }
-
-        new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report);
+        new FailureGroups(id, context.AgentFlag).AddTo(overview, [.. failed.Where(one => !one.IsExcused)], report);
         overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
         IEnumerable<string> warnings =
             report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);
@@ -97,7 +100,8 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             (string title, string command) = ResumeCommand.IsOfTrigger(line)
                 ? ("run what failed again", $"swarm campaign retry {ShellWords.Quote(id)}{context.AgentFlag}")
                 : ($"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", resume);
-            overview.Lines("", title, [command]);
+            bool isFutile = ResumeCommand.IsOfTrigger(line) && summary.Program == ProgramState.Failed;
+            overview.Lines("", title, isFutile ? [] : [command]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (outputs.Length > 0

@@ -27,6 +27,7 @@ internal sealed class CampaignProgram : IDisposable
     private readonly CommandContext _context;
     private readonly DotnetFolders? _folders;
     private readonly StringBuilder _firstOutput = new();
+    private readonly List<string> _opened = [];
     private CompiledProgram? _toRemember;
 
     private CampaignProgram(CampaignLaunch launch, CampaignBuild build, CommandContext context)
@@ -51,7 +52,8 @@ internal sealed class CampaignProgram : IDisposable
     /// <summary>What the program prints, unless it writes to this command's streams itself.</summary>
     internal ProgramOutput Output { get; }
 
-    private Task Exit => field ??= _process.WaitForExitAsync();
+    /// <summary>Completes when the program has exited.</summary>
+    internal Task Exit => field ??= _process.WaitForExitAsync();
 
     // The folder is the user's alone, so parameters from a file appear in no process list.
     private string RequestPath => Path.Combine(Path.GetDirectoryName(_pipe)!, "launch.json");
@@ -109,6 +111,7 @@ internal sealed class CampaignProgram : IDisposable
 
         _toRemember?.Remember(notice.Program);
         _toRemember = null;
+        _opened.AddRange(notice.Writer == 0 ? [] : [notice.Id]);
         return received;
     }
 
@@ -153,6 +156,7 @@ internal sealed class CampaignProgram : IDisposable
         using CancellationTokenSource limit = new(s_drainTimeout, _context.Time);
         while (await _listener.NextAsync(Exit, limit.Token) is { } received)
         {
+            _opened.AddRange(received.Notice.Writer == 0 ? [] : [received.Notice.Id]);
             yield return received.Notice;
         }
     }
@@ -170,6 +174,7 @@ internal sealed class CampaignProgram : IDisposable
         }
 
         AwaitedFiles.RemoveFor(_pipe);
+        _opened.ForEach(AwaitedFiles.RemoveOf);
         SocketFolder.Remove(_pipe);
     }
 

@@ -17,6 +17,7 @@ internal static class CampaignReports
         new("name", "name", c => Cell.Of(c.Name), Rank: Rank.High),
         new("owner", "owner", c => Cell.Of(c.Owner), Rank: Rank.Low),
         new("state", "state", c => StateOf(c), Rank: Rank.High),
+        new("program", "", c => ProgramOf(c)),
         new("pinned", "", c => Cell.Of(c.IsPinned)),
         new("activities", "activities", c => Cell.Of(c.Activities), IsNumber: true),
         new("completed", "completed", c => Cell.Count(c.Completed), IsNumber: true),
@@ -37,14 +38,16 @@ internal static class CampaignReports
             ? client.ShowPublishedAsync(campaign, page, ct) : client.ShowCampaignAsync(campaign, page, ct);
 
     /// <summary>The fields with which every report of a campaign begins.</summary>
-    internal static Report Head(CampaignSummary summary, TimeProvider time, int waiting = 0) => new Report()
+    internal static Report Head(
+        CampaignSummary summary, TimeProvider time, int waiting = 0, int handled = 0) => new Report()
         .Field("id", "id", summary.Id)
         .Field("name", "name", summary.Name)
         .Field("owner", "owner", summary.Owner)
         .Field("resumedFrom", "resumes", summary.ResumedFrom)
         .Field("state", "state", StateOf(summary))
+        .Field("program", "", ProgramOf(summary))
         .Field("pinned", "", new Cell(summary.IsPinned, ""))
-        .Field("counts", "activities", Counts(summary, waiting))
+        .Field("counts", "activities", Counts(summary, waiting, handled))
         .Field("remote", "other sites", summary.Remote)
         .Field("reused", "", new Cell((long)summary.Reused, ""))
         .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
@@ -71,8 +74,14 @@ internal static class CampaignReports
             .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)])
             .Field("unlistedWarnings", "more warnings", Cell.Of(report.UnlistedWarnings));
 
-    private static Cell StateOf(CampaignSummary campaign) => campaign.IsPinned
-        ? Cell.Of(campaign.State) with { Text = $"{campaign.State} (pinned)" } : Cell.Of(campaign.State);
+    private static Cell StateOf(CampaignSummary campaign)
+    {
+        string state = campaign.Program == ProgramState.Absent ? "Program absent" : $"{campaign.State}";
+        return Cell.Of(campaign.State) with { Text = campaign.IsPinned ? $"{state} (pinned)" : state };
+    }
+
+    private static Cell ProgramOf(CampaignSummary campaign) =>
+        new(campaign.Program == ProgramState.None ? null : $"{campaign.Program}", "");
 
     /// <summary>Formats a state, marking an activity that reused an earlier result or waits for approval.</summary>
     internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code, bool awaitsOutage) =>
@@ -90,6 +99,8 @@ internal static class CampaignReports
     internal static Cell StateOf(ActivitySummary activity) =>
         activity.State == ActivityState.Running && activity.Facts.Wait is { IsOutage: true }
             ? Cell.Of(activity.State) with { Text = "Result waits" }
+        : activity is { State: ActivityState.Failed, IsExcused: true }
+            ? Cell.Of(activity.State) with { Text = "Failed (handled)", Short = "Handled", Tone = Tone.Plain }
             : StateOf(activity.State, activity.IsReused, activity.Code, AwaitsOutage(activity));
 
     /// <summary>The attempts that were assigned. JSON has a number, which may be the next attempt's.</summary>
@@ -111,12 +122,14 @@ internal static class CampaignReports
         new("index", "#", a => Cell.Of(a.Index), IsNumber: true, Rank: Rank.Low),
         new("state", "state", a => StateOf(a), Rank: Rank.High),
         new("reused", "", a => Cell.Of(a.IsReused)),
+        new("excused", "", a => Cell.Of(a.IsExcused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => AttemptsOf(a), IsNumber: true),
         new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true, Rank: Rank.Low),
         new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true, Rank: Rank.Low),
         new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true, Rank: Rank.High),
-        new("code", "error", a => a.Code == ErrorCode.AwaitsApproval || (a.Code != ErrorCode.None && AwaitsOutage(a))
+        new("code", "error", a => a.Code == ErrorCode.AwaitsApproval
+            || (a.Code != ErrorCode.None && (a.IsExcused || AwaitsOutage(a)))
             ? Cell.Of(a.Code.ToString()) with { Text = "" }
             : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)),
@@ -164,7 +177,7 @@ internal static class CampaignReports
         [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
             line => Printable.Of(line.TrimEnd('\r'), 2000))];
 
-    private static Cell Counts(CampaignSummary summary, int waiting)
+    private static Cell Counts(CampaignSummary summary, int waiting, int handled)
     {
         // The keys are those of a list of campaigns.
         (string Key, int Count, string Word)[] counts =
@@ -175,7 +188,8 @@ internal static class CampaignReports
         ];
         IEnumerable<string> words = counts.Where((part, i) => i == 0 || part.Count > 0)
             .Select(part => $"{part.Count} {part.Word}"
-                + (part.Key == "completed" && summary.Reused > 0 ? $" ({summary.Reused} reused)" : ""))
+                + (part.Key == "completed" && summary.Reused > 0 ? $" ({summary.Reused} reused)" : "")
+                + (part.Key == "failed" && handled > 0 ? $" ({handled} handled)" : ""))
             .Concat(waiting > 0 ? [$"{waiting} waiting"] : []);
         return new Cell(counts.ToDictionary(part => part.Key, part => (long)part.Count), string.Join(", ", words));
     }
@@ -183,7 +197,7 @@ internal static class CampaignReports
     // Failures unrelated to the root cause would otherwise be hidden.
     private static IReadOnlyList<string> OtherFailures(CampaignReport report) =>
     [
-        .. report.Activities.Where(activity => activity.State == ActivityState.Failed && activity.Message.Length > 0)
+        .. report.Activities.Where(one => one is { State: ActivityState.Failed, Message.Length: > 0, IsExcused: false })
             .Take(MaxFailures)
             .Where(activity => activity.Name != report.RootCauseActivity)
             .SelectMany(activity => LinesOf($"'{Printable.Of(activity.Name, 60)}' failed: {activity.Message}")),

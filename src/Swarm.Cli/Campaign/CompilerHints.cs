@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Explains the compiler's errors about a shell command in a C# string.</summary>
+/// <summary>Explains the compiler's errors about a shell command in a C# string, and about awaiting a step.</summary>
 internal static partial class CompilerHints
 {
     private const int MaxHints = 3;
@@ -22,6 +22,9 @@ internal static partial class CompilerHints
 
     private const string Lines = "a script of several lines, or with double quotes, needs a raw string: \"\"\" at the "
         + "end of a line, then the script, then \"\"\" on a line of its own and indented no further than the script";
+
+    private const string Await = "only a future can be awaited. For another step, write 'await step.WaitAsync()'; for "
+        + "one of its outputs, 'await step.Output[\"NAME\"].ReadTextAsync()'";
 
     /// <summary>The hints for the output of a build, each once.</summary>
     /// <param name="output">The output.</param>
@@ -57,6 +60,9 @@ internal static partial class CompilerHints
         "CS1009" => Backslash,
         "CS1010" or "CS1039" or "CS8997" or "CS8999" or "CS9000" => Lines,
 
+        // The names of types and members are the same in each language of the compiler.
+        "CS1061" when NotAwaitable().IsMatch(error.Groups["text"].Value) => Await,
+
         // A syntax error or an unknown name, which may be the shell's text between braces.
         "CS0103" or "CS1003" or "CS1056" or "CS1073" or "CS1525" or "CS1733" or "CS8089" =>
             HintWithin(read(error.Groups["file"].Value), NumberOf(error, "line"), NumberOf(error, "column")),
@@ -87,9 +93,12 @@ internal static partial class CompilerHints
     }
 
     [GeneratedRegex(
-        @"^(?<file>/.+?)\((?<line>[0-9]{1,7}),(?<column>[0-9]{1,7})\): error (?<code>CS[0-9]{4})",
+        @"^(?<file>/.+?)\((?<line>[0-9]{1,7}),(?<column>[0-9]{1,7})\): error (?<code>CS[0-9]{4})(?<text>.*)",
         RegexOptions.Multiline)]
     private static partial Regex Error();
+
+    [GeneratedRegex(@"\b(Activity|Output)\b.*\bGetAwaiter\b")]
+    private static partial Regex NotAwaitable();
 
     [GeneratedRegex("""\$@?"(\\.|[^"\\])*$""")]
     private static partial Regex OpenInterpolation();

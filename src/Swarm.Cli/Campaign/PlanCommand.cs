@@ -100,7 +100,10 @@ internal static class PlanCommand
 
         FrozenCampaign planned = new(CampaignBytes.Decode(bytes), bytes, []);
         string? resumes = options.NoReuse ? null : options.Resume ?? notice.Resumes;
-        return await WriteAsync(planned, resumes, agents, context, cancellationToken);
+        int code = await WriteAsync(planned, resumes, agents, context, cancellationToken);
+        context.Terminal.WriteMessage(planned.Graph.Settings.IsOpen
+            ? ["These are the steps up to the program's first wait. It adds the others as it runs."] : []);
+        return code;
     }
 
     private static async Task<int> WriteAsync(

@@ -2,12 +2,22 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Explains why a campaign program exited without dispatching a campaign.</summary>
+/// <summary>Explains why a campaign program exited without dispatching a campaign, or without closing one.</summary>
 internal static class ProgramExitReporter
 {
     // How the dotnet host exits when it finds no SDK, or none that global.json accepts.
     private const int NoSdk = 145;
     private const int NoFittingSdk = 155;
+    private const int SignalBase = 128;
+
+    /// <summary>Says so if a signal has ended a program whose campaign is open, and returns the exit code.</summary>
+    internal static int WithOpenCampaign(int programExitCode, FileInfo file, CommandContext context)
+    {
+        // Otherwise the program has printed why it stops.
+        bool hasCrashed = programExitCode is ExitCode.Done or (> SignalBase and not ExitCode.Interrupted);
+        context.Terminal.WriteMessage(hasCrashed ? [$"'{file.Name}' was killed or crashed ({programExitCode})."] : []);
+        return hasCrashed ? ExitCode.Failed : programExitCode;
+    }
 
     /// <summary>Prints the explanation and returns the exit code.</summary>
     internal static int WithoutCampaign(CampaignProgram program, FileInfo file, CommandContext context)
@@ -17,7 +27,8 @@ internal static class ProgramExitReporter
         {
             case ExitCode.Done:
                 context.Terminal.WriteMessage(
-                    $"'{file.Name}' exited without dispatching a campaign. Call 'await campaign.DispatchAsync()'.");
+                    $"'{file.Name}' exited without dispatching a campaign. Call 'await campaign.DispatchAsync()', or "
+                    + "await one of its steps.");
                 return ExitCode.Usage;
             case ExitCode.Failed when program.SdkReason is null:
                 context.Terminal.WriteMessage($"'{file.Name}' exited with 1 before it dispatched a campaign.");

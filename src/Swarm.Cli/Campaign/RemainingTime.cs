@@ -34,7 +34,7 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
         CancellationToken cancellationToken)
     {
         DateTimeOffset? end = null;
-        if (!summary.State.IsFinal())
+        if (!summary.State.IsFinal() && !summary.IsOpen)
         {
             using CancellationTokenSource limit = new(s_limit, time);
             using CancellationTokenSource either =
@@ -73,8 +73,9 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
     {
         try
         {
-            // Nobody knows when an outage ends, and the trace does not show every wait.
-            if ((await client.ListWaitsAsync(campaign, cancellationToken)).Any(wait => wait.Remedy.Length > 0))
+            // Nobody knows when an outage ends or what a program will add, and the trace does not show every wait.
+            CampaignReport now = await client.ShowActivitiesAsync(campaign, new(Limit: 1), cancellationToken);
+            if (now.Summary.IsOpen || now.Waits.Any(wait => wait.Remedy.Length > 0))
             {
                 return null;
             }

@@ -47,7 +47,8 @@ internal static class RunCommand
         Argument<FileInfo> file = WorkflowFileImporter.CreateArgument();
         Option<string?> id = new("--id")
         {
-            Description = "Campaign id; submitting the same campaign with the same id again runs it only once",
+            Description = "Campaign id; submitting the same campaign with the same id again runs it only once, or "
+                + "continues it if its program was interrupted",
         };
         Option<bool> cancel = new("--cancel-on-exit")
         {
@@ -140,22 +141,27 @@ internal static class RunCommand
             Directory.CreateDirectory(folder);
         }
 
-        OpenCampaigns open = new(context);
+        UnfinishedCampaigns unfinished = new(context);
         try
         {
             return ManagedRuntime.IsPresent && WorkflowFileImporter.IsDocument(options.File)
-                ? await RunDocumentAsync(options, open, context, cancellationToken)
-                : await RunProgramAsync(options, open, context, cancellationToken);
+                ? await RunDocumentAsync(options, unfinished, context, cancellationToken)
+                : await RunProgramAsync(options, unfinished, context, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            await open.LeaveAsync(options.CancelOnExit);
+            await unfinished.LeaveAsync(options.CancelOnExit);
             return ExitCode.Interrupted;
+        }
+        catch (SwarmException) when (unfinished.HasOpen)
+        {
+            await unfinished.LeaveAsync(cancels: false);
+            throw;
         }
     }
 
     private static async Task<int> RunProgramAsync(
-        Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
+        Options options, UnfinishedCampaigns unfinished, CommandContext context, CancellationToken cancellationToken)
     {
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
         string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
@@ -166,7 +172,7 @@ internal static class RunCommand
             Results = options.Results,
             ReadsInPlace = true,
         };
-        open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
+        unfinished.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
         using SwarmClient client = SwarmClient.Connect(agents);
         client.Connection.OnNote = context.Terminal.WriteMessage;
@@ -177,7 +183,7 @@ internal static class RunCommand
         {
             while (await program.NextAsync(cancellationToken) is { } received)
             {
-                open.Add(received.Notice.Id);
+                unfinished.Add(received.Notice);
                 program.Output.BeginCampaign();
                 if (options.Resume is not null && !received.Notice.IsResuming)
                 {
@@ -194,7 +200,7 @@ internal static class RunCommand
                 }
 
                 int end = await FollowAsync(
-                    received.Notice, options, open, client, null, program.Output.Hold, context, cancellationToken);
+                    received.Notice, options, unfinished, client, null, program, context, cancellationToken);
                 program.Output.Release();
                 code = code == ExitCode.Done ? end : code;
             }
@@ -205,20 +211,29 @@ internal static class RunCommand
         {
             await foreach (CampaignNotice notice in program.EndAsync())
             {
-                open.Add(notice.Id);
+                unfinished.Add(notice);
             }
 
             throw;
         }
 
         await pump;
-        return !open.HadAny
+        if (unfinished.HasOpen && !options.IsDetached)
+        {
+            code = ProgramExitReporter.WithOpenCampaign(program.ExitCode, options.File, context);
+
+            // Ctrl-C also reaches the program, which may have exited before this command has noticed it.
+            await unfinished.LeaveAsync(options.CancelOnExit && code == ExitCode.Interrupted);
+            return code;
+        }
+
+        return !unfinished.HadAny
             ? ProgramExitReporter.WithoutCampaign(program, options.File, context)
             : CodeOf(code, program.ExitCode, options.File, context);
     }
 
     private static async Task<int> RunDocumentAsync(
-        Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
+        Options options, UnfinishedCampaigns unfinished, CommandContext context, CancellationToken cancellationToken)
     {
         WfFormatOptions replay = options.Replay with { Id = options.Id };
         options.Pegasus.Results = options.Results;
@@ -236,34 +251,35 @@ internal static class RunCommand
             Sources = [options.File.FullName],
         };
         string id = frozen.Graph.Id.Text;
-        open.Submitting = id;
+        unfinished.Submitting = id;
         IReadOnlyList<string> warnings = await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken);
-        open.Add(id);
-        open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
+        unfinished.Add(notice);
+        unfinished.IdleMessage = "Interrupted; the campaign had ended.";
         await using StageOut? stageOut = options.Results is { } folder && PegasusFile.IsWorkflow(options.File)
             ? new StageOut(client, id, frozen.Graph, folder, options.Pegasus.Outputs, null, cancellationToken) : null;
-        return await FollowAsync(notice, options, open, client, stageOut, null, context, cancellationToken);
+        return await FollowAsync(notice, options, unfinished, client, stageOut, null, context, cancellationToken);
     }
 
     private static async Task<int> FollowAsync(
         CampaignNotice notice,
         Options options,
-        OpenCampaigns open,
+        UnfinishedCampaigns unfinished,
         SwarmClient client,
         StageOut? stageOut,
-        Action? onEnd,
+        CampaignProgram? program,
         CommandContext context,
         CancellationToken cancellationToken)
     {
-        context.Terminal.WriteMessage($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}.");
+        context.Terminal.WriteMessage($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}."
+            + (notice.ContinuesAfter > 0 ? " Its steps so far do not run again." : ""));
         context.Terminal.WriteMessage(notice.Bounds);
         context.Terminal.Warn(notice.Warnings);
         if (options.IsDetached)
         {
             context.Output.WriteEvent(
                 new Report().Field("id", "", notice.Id).Field("name", "", notice.Name).WithQuiet(notice.Id), notice.Id);
-            context.Terminal.WriteMessage(open.Detached(notice.Id));
+            context.Terminal.WriteMessage(unfinished.Detached(notice.Id));
             return ExitCode.Done;
         }
 
@@ -274,20 +290,33 @@ internal static class RunCommand
             ? new FunctionPrints(client, context, notice.Id, cancellationToken) : null;
         CampaignFollower follower = new(client, context)
         {
-            OnEnd = onEnd,
+            OnEnd = program is null ? null : program.Output.Hold,
             Prints = prints,
-            IsTerse = notice.Functions == FunctionShare.All,
+            HasProgram = notice.Writer != 0,
+            IsTerse = notice.Functions == FunctionShare.All || notice.Writer != 0,
             OmitsValues = notice.Functions != FunctionShare.None && context.Form != OutputForm.Json,
         };
-        CampaignReport report = await follower.FollowAsync(notice.Id, 0, cancellationToken);
-        string idle = open.IdleMessage;
-        open.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
+        Task<CampaignReport> FollowToEndAsync(CancellationToken token) =>
+            follower.FollowAsync(notice.Id, notice.ContinuesAfter, token);
+        CampaignReport? report = notice.Writer == 0 ? await FollowToEndAsync(cancellationToken)
+            : await new ProgramWatch(client, notice).FollowAsync(FollowToEndAsync, program!.Exit, cancellationToken);
+        if (report is null)
+        {
+            return ExitCode.Failed;
+        }
+
+        string idle = unfinished.IdleMessage;
+        unfinished.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
             + ShellWords.Join(["swarm", "data", "get", notice.Id, options.Results!]) + context.AgentFlag;
-        open.End(notice.Id);
+        unfinished.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {
             IsSummary = true,
-            Functions = notice.Functions,
+
+            // The notice of an open campaign knows only its first steps.
+            Functions = notice.Functions == FunctionShare.All
+                && !report.Activities.All(one => one.Plugin is FunctionCalls.Plugin or Expansion.Plugin or "noop")
+                && notice.Writer != 0 ? FunctionShare.Some : notice.Functions,
             SuggestsFetch = options.Results is null,
             CommandLine = LaunchRequests.CommandLineOf(context.Pipeline),
             FetchesFlat = PegasusFile.IsWorkflow(options.File),
@@ -311,7 +340,7 @@ internal static class RunCommand
                 : Data.GetCommand.NoResults(notice.Id, context));
         }
 
-        open.IdleMessage = idle;
+        unfinished.IdleMessage = idle;
         return await CampaignExitCode.ResolveAsync(report, client, cancellationToken);
     }
 

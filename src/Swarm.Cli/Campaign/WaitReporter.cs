@@ -9,16 +9,23 @@ internal sealed class WaitReporter(SwarmClient client, CommandContext context, s
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(6);
 
+    /// <summary>Whether this command runs the campaign's program, which counts as absent during its replay.</summary>
+    internal bool HasProgram { get; init; }
+
     /// <summary>Asks the agent at an interval. It returns normally when it is canceled.</summary>
-    internal async Task RunAsync(CancellationToken cancellationToken)
+    /// <param name="first">The waits so far. An absent program is reported at once, since nothing may follow.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    internal async Task RunAsync(IReadOnlyList<CampaignWait> first, CancellationToken cancellationToken)
     {
-        IReadOnlyList<CampaignWait> shown = [];
+        IReadOnlyList<CampaignWait> shown = [.. first.Where(wait => wait.IsForProgram && !HasProgram)];
+        context.Terminal.WriteMessage(shown.SelectMany(one => one.Lines));
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
                 await Task.Delay(s_interval, context.Time, cancellationToken);
                 IReadOnlyList<CampaignWait> waits = await client.ListWaitsAsync(campaign, cancellationToken);
+                waits = [.. waits.Where(wait => !(wait.IsForProgram && HasProgram))];
                 if (shown.Any(IsStall) && !waits.Any(IsStall))
                 {
                     context.Terminal.WriteMessage("The wait is over.");

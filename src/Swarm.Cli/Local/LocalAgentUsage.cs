@@ -4,7 +4,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Local;
 
-/// <summary>What keeps the local agent running: commands that use it, and campaigns that have not ended.</summary>
+/// <summary>What keeps the local agent running: commands that use it, and campaigns that have work left.</summary>
 internal static class LocalAgentUsage
 {
     private const int NewestCampaigns = 10_000;
@@ -36,7 +36,10 @@ internal static class LocalAgentUsage
         }
     }
 
-    /// <summary>The ids of the campaigns that have not ended; null unless the agent runs and is ready.</summary>
+    /// <summary>
+    /// The ids of the campaigns that have not ended; null unless the agent runs and is ready. One that waits only for
+    /// its absent program does not count, since the command that continues it starts the agent again.
+    /// </summary>
     internal static async Task<IReadOnlyList<string>?> UnfinishedAsync(
         LocalFolder folder, CancellationToken cancellationToken)
     {
@@ -49,7 +52,14 @@ internal static class LocalAgentUsage
         {
             using SwarmClient client = SwarmClient.Connect([address]);
             IReadOnlyList<CampaignSummary> all = await client.ListCampaignsAsync(NewestCampaigns, cancellationToken);
-            return [.. all.Where(campaign => campaign.Ended is null).Select(campaign => campaign.Id)];
+            ActivityFilter active = new()
+            {
+                States = [ActivityState.Queued, ActivityState.Assigned, ActivityState.StagingIn, ActivityState.Running],
+            };
+            return await all.Where(campaign => campaign.Ended is null).ToAsyncEnumerable()
+                .Where(async (campaign, token) => campaign.Program != ProgramState.Absent
+                    || await client.ListActivitiesAsync(campaign.Id, active, token).AnyAsync(token))
+                .Select(campaign => campaign.Id).ToListAsync(cancellationToken);
         }
         catch (SwarmException)
         {

@@ -108,7 +108,7 @@ internal static class ServeCommand
                     {
                         new CampaignPaths(folder.Path).Clear();
                         context.Terminal.WriteMessage(
-                            "No command uses the local agent and every campaign has ended; stopping.");
+                            "No command uses the local agent and nothing is left to run; stopping.");
                         break;
                     }
                 }

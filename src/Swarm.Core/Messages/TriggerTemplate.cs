@@ -80,7 +80,7 @@ public static class TriggerTemplate
         }
         else if (firing.Files.Count == 0)
         {
-            metadata["trigger-time"] = (firing.DueMicros / 1_000_000).ToString(CultureInfo.InvariantCulture);
+            metadata[TriggerInputs.TimeKey] = (firing.DueMicros / 1_000_000).ToString(CultureInfo.InvariantCulture);
         }
 
         return metadata;

@@ -66,8 +66,15 @@ public sealed class CampaignQueries
     /// <summary>The index of the activity that failed first, or -1.</summary>
     public int RootCause => _campaign.RootCause;
 
-    /// <summary>The failure message of <see cref="RootCause"/>.</summary>
+    /// <summary>The failure message of <see cref="RootCause"/>, or without one that of its program.</summary>
     public string RootCauseMessage => _campaign.RootCauseMessage;
+
+    /// <summary>The activities whose failure its program has handled, or that it has canceled.</summary>
+    public IEnumerable<int> Excused => _campaign.Program?.Excused.Where(IsExcused) ?? [];
+
+    /// <summary>Whether an activity is one of <see cref="Excused"/>.</summary>
+    public bool IsExcused(int index) => _campaign.Program?.Excused.Contains(index) == true
+        && _campaign.Activities[index].State is ActivityState.Failed or ActivityState.Canceled;
 
     public int Count(ActivityState state) => _campaign.Count(state);
 

@@ -3,7 +3,7 @@ namespace Swarm.Core.Queries;
 /// <summary>The activities of a campaign that make no progress for one cause.</summary>
 /// <param name="Cause">What they wait for. It is equal for like stalls of different campaigns.</param>
 /// <param name="First">The one whose wait ends first.</param>
-/// <param name="Name">That activity's name.</param>
+/// <param name="Name">That activity's name; empty if the campaign itself waits for its program.</param>
 /// <param name="Why">Why it waits, and until when.</param>
 /// <param name="Remedy">What ends the wait; empty if it is only queueing.</param>
 /// <param name="Facts">Its wait. A lease names the agent or site, and a worker if only that is unreachable.</param>

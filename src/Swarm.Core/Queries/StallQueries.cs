@@ -6,7 +6,7 @@ using Swarm.Core.Views;
 
 namespace Swarm.Core.Queries;
 
-/// <summary>Finds the work that waits for a host, a server or disk space, or that no present agent can run.</summary>
+/// <summary>Finds the work that waits for a host, a server, a disk or its program, or that no agent can run.</summary>
 public sealed class StallQueries
 {
     private const int MaxPerCampaign = 10;
@@ -132,7 +132,28 @@ public sealed class StallQueries
         }
 
         return
-            [.. found.Take(MaxPerCampaign).Select(one => Sum(campaign, one.Value, one.Key.Cause, micros, draining))];
+        [
+            .. OfProgram(campaign, micros),
+            .. found.Take(MaxPerCampaign).Select(one => Sum(campaign, one.Value, one.Key.Cause, micros, draining)),
+        ];
+    }
+
+    private static IEnumerable<Stall> OfProgram(CampaignRecord campaign, long micros)
+    {
+        if (campaign.IsOpen && campaign.Header.Program.StateAt(micros) == ProgramState.Absent)
+        {
+            CampaignId id = campaign.Graph.Id;
+            yield return new Stall(
+                $"the program of {id}",
+                new(id, 0),
+                "",
+                "its program is not running, so it gets no further steps and cannot end",
+                $"continue it with the command that 'swarm campaign show {id}' prints, or cancel it",
+                StatusFacts.Of(new Wait(WaitKind.Program, id.Text)))
+            {
+                CampaignName = campaign.Graph.Name,
+            };
+        }
     }
 
     private Stall Sum(

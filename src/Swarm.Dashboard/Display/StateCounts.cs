@@ -11,7 +11,7 @@ public sealed class StateCounts
     private static readonly StateStyle[] s_precedence =
     [
         StateStyle.Failed, StateStyle.Running, StateStyle.Queued, StateStyle.Waiting, StateStyle.Pending,
-        StateStyle.Canceled, StateStyle.Skipped, StateStyle.Completed, StateStyle.Reused,
+        StateStyle.Canceled, StateStyle.Skipped, StateStyle.Completed, StateStyle.Reused, StateStyle.Handled,
     ];
 
     private readonly ActivityCounts _counts;
@@ -22,7 +22,8 @@ public sealed class StateCounts
         (StateStyle State, int Count)[] parts =
         [
             (StateStyle.Reused, counts.Reused), (StateStyle.Completed, counts.Completed),
-            (StateStyle.Failed, counts.Failed), (StateStyle.Canceled, counts.Canceled),
+            (StateStyle.Failed, counts.Failed - counts.Handled), (StateStyle.Handled, counts.Handled),
+            (StateStyle.Canceled, counts.Canceled),
             (StateStyle.Skipped, counts.Skipped), (StateStyle.Running, counts.Running),
             (StateStyle.Queued, counts.Queued - counts.QueuedInOutage),
             (StateStyle.Waiting, counts.CreatedInOutage + counts.QueuedInOutage),
@@ -52,7 +53,13 @@ public sealed class StateCounts
         ActivityCounts known = new(
             campaign.Completed - campaign.Reused, campaign.Reused, campaign.Failed, campaign.Canceled,
             campaign.Skipped, campaign.Running, Queued: 0, Waiting: 0);
-        return new StateCounts(known with { Waiting = campaign.Activities - known.Total });
+        return new StateCounts(known with
+        {
+            Waiting = campaign.Activities - known.Total,
+
+            // None of its failures has counted against it.
+            Handled = campaign.State == ActivityState.Completed ? known.Failed : 0,
+        });
     }
 
     /// <summary>Each state's start and width as fractions of the total.</summary>

@@ -15,6 +15,9 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
 
     public static StateStyle Failed { get; } = new("Failed", "✕", "#fde8e8", "#d63b3b");
 
+    /// <summary>A failure that the campaign's program has handled.</summary>
+    public static StateStyle Handled { get; } = new("Handled", "✕", "#f3ebe4", "#94705a");
+
     public static StateStyle Canceled { get; } = new("Canceled", "⊘", "#f3ebe4", "#94705a");
 
     public static StateStyle Skipped { get; } = new("Skipped", "–", "#f0f1f4", "#8a91a0");
@@ -31,7 +34,7 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
 
     /// <summary>All styles, in the order of a progress bar.</summary>
     public static IReadOnlyList<StateStyle> All { get; } =
-        [Reused, Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Waiting, Pending];
+        [Reused, Completed, Failed, Handled, Canceled, Skipped, Running, Staging, Queued, Waiting, Pending];
 
     /// <summary>Its CSS class, and its value in a URL and in exported graphs.</summary>
     public string Key { get; private init; } = Label.ToLowerInvariant();
@@ -41,7 +44,10 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
 
     /// <summary>The state of an activity, or that it was reused or waits for an outage to end.</summary>
     public static StateStyle Of(TracedActivity activity) =>
-        activity.IsReused ? Reused : activity.AwaitsOutage ? Waiting : Of(activity.State);
+        activity.IsReused ? Reused
+        : activity.AwaitsOutage ? Waiting
+        : activity is { State: ActivityState.Failed, IsExcused: true } ? Handled
+        : Of(activity.State);
 
     /// <summary>Whether a filter's value selects an activity, either by its state or by how it is counted.</summary>
     public static bool Selects(string key, TracedActivity activity) =>

@@ -32,7 +32,8 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
 
     private readonly BackgroundCache<int> _stalled = new(
         MaxCounted,
-        async (id, token) => (await client.ListWaitsAsync(id, token)).Sum(one => one.Remedy.Length > 0 ? one.Count : 0),
+        async (id, token) => (await client.ListWaitsAsync(id, token))
+            .Sum(one => one is { Remedy.Length: > 0, IsForProgram: false } ? one.Count : 0),
         time,
         stopping);
 

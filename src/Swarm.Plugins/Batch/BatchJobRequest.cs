@@ -84,7 +84,8 @@ internal sealed partial class BatchJobRequest
     /// environment variables can change that.
     /// </summary>
     internal bool CanEscapeSandbox => Needs.Flags.Count > 0 || (Words("launcher") is { Length: > 0 } launcher
-        && (_activity.Environment.Count > 0 || !PlainLauncher().IsMatch(string.Join(' ', launcher))));
+        && (_activity.Environment.Keys.Any(name => name != TriggerInputs.TimeVariable)
+            || !PlainLauncher().IsMatch(string.Join(' ', launcher))));
 
     /// <summary>The number of array elements; 0 for a single job.</summary>
     internal int Elements { get; }

@@ -5,7 +5,8 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>The temporary folder with the files of awaited values, which lasts as long as the program.</summary>
 internal static class AwaitedFiles
 {
-    private static readonly System.Collections.Concurrent.ConcurrentDictionary<string, bool> s_campaigns = [];
+    // Each run of a program holds a shared lock, since two runs may use the folder of their campaign at once.
+    private static readonly Dictionary<string, FileStream?> s_campaigns = [];
     private static readonly Lazy<string> s_folder = new(() =>
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory(
@@ -28,23 +29,41 @@ internal static class AwaitedFiles
     internal static string FolderFor(string campaign, string key)
     {
         string folder = Path.Combine(Root, campaign);
-        if (s_campaigns.TryAdd(campaign, true))
+        lock (s_campaigns)
         {
-            GeneratedFiles.CreatePrivate(AgentLocator.Default.StateRoot);
-            GeneratedFiles.CreatePrivate(Root);
-            RemoveOf(campaign);
-            AppDomain.CurrentDomain.ProcessExit += (_, _) => RemoveOf(campaign);
+            if (!s_campaigns.ContainsKey(campaign))
+            {
+                GeneratedFiles.CreatePrivate(AgentLocator.Default.StateRoot);
+                GeneratedFiles.CreatePrivate(Root);
+                RemoveOf(campaign);
+                s_campaigns[campaign] = TryLock(Directory.CreateDirectory(folder).FullName, FileShare.Read);
+                AppDomain.CurrentDomain.ProcessExit += (_, _) => RemoveOf(campaign);
+            }
         }
 
         return Path.Combine(folder, key);
     }
 
-    /// <summary>Removes the files that the program of an open campaign has read.</summary>
+    /// <summary>Removes the files that an open campaign's program has read, unless another run uses them.</summary>
     internal static void RemoveOf(string campaign)
     {
-        if (new DirectoryInfo(Path.Combine(Root, Path.GetFileName(campaign))) is { Exists: true } folder)
+        lock (s_campaigns)
         {
-            folder.Delete(recursive: true);
+            s_campaigns.GetValueOrDefault(campaign)?.Dispose();
+        }
+
+        string folder = Path.Combine(Root, Path.GetFileName(campaign));
+        using FileStream? alone = TryLock(folder, FileShare.None);
+        try
+        {
+            if (alone is not null)
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // NFS keeps the open lock, and with it the folder, which is empty otherwise.
         }
     }
 
@@ -61,6 +80,20 @@ internal static class AwaitedFiles
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             // The host's own clean-up of temporary files has to do.
+        }
+    }
+
+    // NFS grants an exclusive lock only to a writer, and a shared one only to a reader.
+    private static FileStream? TryLock(string folder, FileShare share)
+    {
+        try
+        {
+            FileAccess access = share == FileShare.None ? FileAccess.ReadWrite : FileAccess.Read;
+            return new FileStream(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, access, share);
+        }
+        catch (Exception taken) when (taken is IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
 

@@ -84,7 +84,8 @@ internal sealed class CampaignFolder(string root)
             bound,
             async (i, ct) => files[i] = await ReadOneAsync(entries[i].Key, entries[i].Value, ct).ConfigureAwait(false)))
             .ConfigureAwait(false);
-        foreach (int i in hashed is null ? [] : unread.Where(i => changed[i] < DateTime.UtcNow - s_timeResolution))
+        DateTime settled = TimeProvider.System.GetUtcNow().UtcDateTime - s_timeResolution;
+        foreach (int i in hashed is null ? [] : unread.Where(i => changed[i] < settled))
         {
             hashed![entries[i].Key] = (files[i], changed[i]);
         }

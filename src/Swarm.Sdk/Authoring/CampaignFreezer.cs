@@ -25,8 +25,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
     internal static bool IsFresh => Environment.GetEnvironmentVariable(FreshVariable) is { Length: > 0 };
 
     /// <summary>The id that the command line or the program has given a campaign; null for none.</summary>
-    internal static string? FixedIdOf(Campaign campaign) =>
-        Environment.GetEnvironmentVariable(IdVariable) is { Length: > 0 } given ? given : campaign.Id;
+    internal static string? FixedIdOf(Campaign campaign) => campaign.LaterId
+        ?? (Environment.GetEnvironmentVariable(IdVariable) is { Length: > 0 } given ? given : campaign.Id);
 
     /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     /// <exception cref="SwarmException">A file cannot be read, or the campaign exceeds a limit.</exception>

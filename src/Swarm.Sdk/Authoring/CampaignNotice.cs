@@ -39,6 +39,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>What its owner signs if the swarm runs the program, as lines of text; else empty.</summary>
     public IReadOnlyList<string> Bounds { get; set; } = [];
 
+    /// <inheritdoc cref="FrozenCampaign.ContinuesAfter"/>
+    public long ContinuesAfter { get; set; }
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -147,6 +150,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
             && share == FunctionShare.None && frozen.Graph.Settings.IsOpen ? FunctionShare.Some : share,
         Writer = frozen.Writer,
         Bounds = frozen.Graph.Program < 0 ? [] : Steering.SignedBounds.Describe(frozen.Graph).Split('\n'),
+        ContinuesAfter = frozen.ContinuesAfter,
     };
 
     // Joins, generators and no-ops only connect the others.

@@ -34,6 +34,9 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The number that stands for this run of the program of an open campaign; else 0.</summary>
     internal long Writer { get; init; }
 
+    /// <summary>The number of the campaign's last event if this run continues it; else 0.</summary>
+    internal long ContinuesAfter { get; init; }
+
     /// <summary>How it was started, which is added if the swarm can store that; null for no record.</summary>
     internal LaunchRecord? Launch { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>The suggested command that resumes a campaign: the one that started it, without its secrets.</summary>
+/// <summary>The command that resumes or continues a campaign: the one that started it, without its secrets.</summary>
 internal static class ResumeCommand
 {
     private const string Resume = "--resume";
@@ -19,7 +19,7 @@ internal static class ResumeCommand
 
         string[] words = WordsOf(commandLine);
         string[] own = [.. words.TakeWhile(word => word != "--")];
-        if (!own.SkipWhile(word => word != "campaign").Contains("run"))
+        if (!IsRun(own))
         {
             return $"swarm campaign run FILE {Resume} {ShellWords.Quote(campaign)}{agentFlag}";
         }
@@ -42,6 +42,18 @@ internal static class ResumeCommand
         return ShellWords.Join([.. kept, Resume, campaign, .. words.Skip(own.Length)]);
     }
 
+    /// <summary>The command that continues an open campaign whose program is not running.</summary>
+    /// <param name="commandLine">The <see cref="LaunchRecord.CommandLine"/>; empty if it is not known.</param>
+    /// <param name="campaign">The campaign's id, unless that line has the one of its program's first campaign.</param>
+    internal static string ToContinue(string commandLine, string campaign)
+    {
+        string[] words = WordsOf(commandLine);
+        string[] own = [.. words.TakeWhile(word => word != "--")];
+        return !IsRun(own) ? $"swarm campaign run FILE --id {ShellWords.Quote(campaign)}"
+            : own.Any(word => word.Split('=')[0] == "--id") ? ShellWords.Join(words)
+            : ShellWords.Join([.. own, "--id", campaign, .. words.Skip(own.Length)]);
+    }
+
     /// <summary>Whether it ran a submit directory. Only that command saves the outputs of another attempt.</summary>
     internal static bool IsOfPegasus(string commandLine) => WordsOf(commandLine) is ["pegasus-run", _];
 
@@ -57,6 +69,8 @@ internal static class ResumeCommand
     /// <summary>What to add to the text that introduces a command, if a secret was removed from it.</summary>
     internal static string NoteOn(string command) =>
         command.Contains("***", StringComparison.Ordinal) ? " (fill in each ***)" : "";
+
+    private static bool IsRun(string[] words) => words.SkipWhile(word => word != "campaign").Contains("run");
 
     // A long command line is recorded only in part, and a client can record any text.
     private static string[] WordsOf(string commandLine)

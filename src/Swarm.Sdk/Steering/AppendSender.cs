@@ -20,6 +20,7 @@ internal sealed class AppendSender
     private readonly List<CarriedFile> _files = [];
     private readonly List<LocalFile> _uploads = [];
     private readonly List<string> _canceled = [];
+    private readonly List<string> _handled = [];
     private TaskCompletionSource _wake = NewSignal();
     private TaskCompletionSource _stored = NewSignal();
     private CampaignAppend _last;
@@ -52,6 +53,15 @@ internal sealed class AppendSender
             _uploads.AddRange(uploads);
             _canceled.AddRange(canceled);
             _wake.TrySetResult();
+        }
+    }
+
+    /// <summary>Lets the next append name failures that the program has survived, so that the views say so.</summary>
+    internal void Excuse(IEnumerable<string> handled)
+    {
+        lock (_lock)
+        {
+            _handled.AddRange(handled);
         }
     }
 
@@ -137,6 +147,7 @@ internal sealed class AppendSender
                 Files = Drain(_files),
                 Activities = isFree && _closing?.State != ProgramState.Failed ? Drain(_steps) : [],
                 Canceled = isFree ? Drain(_canceled) : [],
+                Handled = _closing?.Handled ?? (isFree ? Drain(_handled) : []),
             };
             (TaskCompletionSource stored, _stored, _mustTakeOver) = (_stored, NewSignal(), false);
             return (append, Drain(_uploads), stored);

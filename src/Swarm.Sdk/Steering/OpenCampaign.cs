@@ -9,7 +9,9 @@ namespace Swarm.Sdk.Steering;
 /// After anything but the failure of a step, all further waits fail and the campaign stays open. The program must not
 /// decide by what a replay would not show it.
 /// </remarks>
+#pragma warning disable CA1001 // Closing disposes the deliveries; an unclosed campaign lasts as long as its process.
 internal sealed class OpenCampaign
+#pragma warning restore CA1001
 {
     // Another of its async methods may be busy with something else, and about to add the missing step.
     private static readonly TimeSpan s_divergenceTime = TimeSpan.FromSeconds(5);
@@ -71,6 +73,15 @@ internal sealed class OpenCampaign
             {
                 throw new SwarmException(
                     ErrorCode.UnknownActivity, $"'{Printable.Of(unknown, 60)}' is not a step of this campaign.");
+            }
+
+            if (!IsClosed && waiter.Activities is [var only] && _draft.Graph!.TryFind(only, out int index)
+                && _draft.Graph.Activities[index].Hook is { IsClosing: true })
+            {
+                throw new SwarmException(
+                    ErrorCode.CampaignInvalid,
+                    $"'{Printable.Of(only, 60)}' is a hook of the campaign's end, which comes after the program's. "
+                    + "Call 'await campaign.DispatchAsync()' before you wait for it.");
             }
         }
 
@@ -137,6 +148,7 @@ internal sealed class OpenCampaign
         // A step that is known may now have other generated files, which a later one shares.
         _files.AddRange(graph.LatestFiles.Where(file => !_replay.Files.ContainsKey(file.Path)));
         _uploads.AddRange(frozen.Files.Where(file => !_replay.Files.ContainsKey(file.Carried.Path)));
+        _sender?.Excuse(Ends.TakeHandled());
         _sender?.Add(steps, steps.Length == 0 ? [] : _files, steps.Length == 0 ? [] : _uploads, []);
         if (steps.Length > 0)
         {

@@ -11,8 +11,6 @@ namespace Swarm.Sdk.Steering;
 /// <param name="Last">The number of its last append, with this run's number as a writer.</param>
 internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, CampaignAppend Last)
 {
-    private static (string Id, int Count)? s_first;
-
     /// <summary>Whether it takes appends. A program can also run again after its campaign has ended.</summary>
     internal bool IsOpen { get; private init; } = true;
 
@@ -49,7 +47,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         }
 
         CampaignAppend last = new(id, recorded?.Appends ?? 0, Random.Shared.NextInt64(1, long.MaxValue));
-        frozen = frozen with { Writer = last.Writer };
+        frozen = frozen with { Writer = last.Writer, ContinuesAfter = recorded?.LastChange ?? 0 };
         IReadOnlyList<string> warnings = frozen.Warnings;
         if (recorded is null)
         {
@@ -74,7 +72,6 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
             ? program.PersistAsync(token => program.ReadAsync(false, token), default) : program.ReadAsync(false, default);
     }
 
-    // The id of a program's first campaign continues the later ones too.
     private static (CampaignId Id, bool MayExist) ChooseId(Campaign campaign)
     {
         if (HostedProgram.IsRunning)
@@ -82,6 +79,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
             HostedProgram.RequireOnlyCampaign();
         }
 
+        LaterCampaigns.Number(campaign);
         string? given = CampaignFreezer.FixedIdOf(campaign);
         if (!CampaignId.TryParse(given ?? CampaignId.New().Text, out CampaignId id))
         {
@@ -90,15 +88,8 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
                 $"'{Printable.Of(given)}' cannot be the id of a campaign. Use 1 to 64 of a-z, 0-9, '-' and '_'.");
         }
 
-        if (!CampaignNotice.HasParent || (given is not null && given == campaign.Id))
-        {
-            return (id, given is not null);
-        }
-
-        s_first = s_first is var (first, count) ? (first, count + 1) : (id.Text, 1);
-        return (s_first.Value.Count == 1 ? id : CampaignId.Parse(LaterId(s_first.Value)), given is not null);
-
-        static string LaterId((string Id, int Count) of) => $"{of.Id[..Math.Min(of.Id.Length, 56)]}-{of.Count}";
+        LaterCampaigns.Note(id);
+        return (id, given is not null);
     }
 
     private static void RequireContinuable(CampaignId id, string name, RecordedProgram recorded, bool isHandedOver)

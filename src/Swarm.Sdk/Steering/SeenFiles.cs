@@ -13,7 +13,7 @@ namespace Swarm.Sdk.Steering;
 /// <param name="record">Appends bundled files whose content is stored.</param>
 internal sealed class SeenFiles(ProgramClient client, Replay replay, Func<CarriedFile[], Task> record)
 {
-    private const string Folder = ".swarm-seen";
+    private const string Folder = UserPaths.SeenFolder;
     private const int MaxAtOnce = 8;
 
     private static readonly Digest s_nothing = Digest.Of([]);
@@ -34,7 +34,9 @@ internal sealed class SeenFiles(ProgramClient client, Replay replay, Func<Carrie
     /// <param name="find">Lists them now and gives them to its argument, again if their content is lost.</param>
     internal Task<OutputFile[]> GetAsync(
         DataRef.Output output, bool withContent, Func<Func<OutputFile[], Task>, Task<OutputFile[]>> find) =>
+#pragma warning disable VSTHRD011 // The search needs no particular thread.
         _seen.GetOrAdd(KeyOf(output, withContent), key => new(() => FindAsync(key, withContent, find))).Value;
+#pragma warning restore VSTHRD011
 
     private async Task<OutputFile[]> FindAsync(
         string key, bool withContent, Func<Func<OutputFile[], Task>, Task<OutputFile[]>> find)

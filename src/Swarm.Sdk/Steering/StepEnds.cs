@@ -11,6 +11,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
     private readonly Dictionary<string, (CampaignEvent End, CampaignEvent Cause)> _ends = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<Waiter>> _waiting = new(StringComparer.Ordinal);
     private readonly List<Waiter> _failed = [];
+    private readonly List<Waiter> _unreported = [];
     private CampaignEvent? _lastCause;
     private Exception? _stop;
     private long _waits;
@@ -40,6 +41,18 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
                 .. seen.Where(waiter => ((StepException)waiter.Failure!).Activity != cause)
                     .SelectMany(waiter => waiter.Activities).Distinct(),
             ];
+        }
+    }
+
+    /// <summary>Those whose failure it has got since the last call, and has looked at.</summary>
+    internal string[] TakeHandled()
+    {
+        lock (_lock)
+        {
+            string[] seen =
+                [.. _unreported.Where(one => TaskFacts.IsObserved(one.Task)).SelectMany(one => one.Activities)];
+            _unreported.RemoveAll(one => one.Task.IsCompleted);
+            return seen;
         }
     }
 
@@ -129,6 +142,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
                 (cause.Activity!, cause.State, cause.Code, cause.Message, cause.Facts),
                 waiter.IsForValue || cause.Facts.Exception.Length > 0);
             _failed.Add(waiter);
+            _unreported.Add(waiter);
         }
 
         deliveries.MakeDue(waiter);

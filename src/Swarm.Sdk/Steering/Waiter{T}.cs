@@ -5,7 +5,9 @@ internal sealed class Waiter<T>(string step, IReadOnlyList<string> activities, F
     : Waiter(step, activities)
 {
     private readonly TaskCompletionSource<T> _result = new();
+#pragma warning disable VSTHRD011 // The reading needs no particular thread.
     private readonly Lazy<Task<T>> _read = new(read);
+#pragma warning restore VSTHRD011
     private CancellationTokenRegistration _registration;
 
     internal override Task<T> Task => _result.Task;

@@ -24,6 +24,9 @@ public sealed record ActivitySummary(
     /// <summary>Whether it completed with an earlier result, without running.</summary>
     public bool IsReused { get; init; }
 
+    /// <summary>Whether the campaign's program has handled its failure or canceled it, which fails nothing.</summary>
+    public bool IsExcused { get; init; }
+
     /// <summary>Where its results go; set in a listing of final outputs, or with places.</summary>
     internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
 

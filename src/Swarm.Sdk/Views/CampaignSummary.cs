@@ -35,6 +35,9 @@ public sealed record CampaignSummary(
     /// <summary>Whether it is protected from deletion.</summary>
     public bool IsPinned { get; init; }
 
-    /// <summary>The state of the program that adds its steps. A list omits it for an archived campaign.</summary>
+    /// <summary>The state of the program that adds its steps. A list omits it once the campaign has ended.</summary>
     public ProgramState Program { get; init; }
+
+    /// <summary>Whether its program may still add steps.</summary>
+    internal bool IsOpen => Program is ProgramState.Running or ProgramState.Absent;
 }

@@ -15,8 +15,15 @@ internal sealed record CampaignWait(string Activity, int Count, string Reason, s
     /// <summary>Whether they have started at a place that is now unreachable.</summary>
     internal bool IsLease => Facts.Wait?.Kind == WaitKind.Lease;
 
+    /// <summary>Whether it is the campaign itself that waits, for its program.</summary>
+    internal bool IsForProgram => Facts.Wait?.Kind == WaitKind.Program;
+
+    /// <summary>The command that continues such a campaign; else empty.</summary>
+    internal string Command { get; init; } = "";
+
     /// <summary>The reason and the remedy, for a terminal.</summary>
-    internal IEnumerable<string> Lines =>
-        new[] { $"{Subject}: {Printable.Of(Reason, 600)}", $"  -> {Printable.Of(Remedy, 600)}" }
+    internal IEnumerable<string> Lines => IsForProgram
+        ? [$"campaign: {Printable.Of(Reason, 600)}", $"  -> {Printable.Of(Remedy, int.MaxValue)}"]
+        : new[] { $"{Subject}: {Printable.Of(Reason, 600)}", $"  -> {Printable.Of(Remedy, 600)}" }
             .Take(Remedy.Length > 0 ? 2 : 1);
 }

@@ -25,8 +25,18 @@ internal static class CampaignMapper
         Warnings = [.. wire.Warnings],
         UnlistedWarnings = wire.UnlistedWarnings,
         RootCauseActivity = wire.HasRootCauseActivity ? wire.RootCauseActivity : OlderTexts.ActivityIn(wire.RootCause),
-        Waits = [.. wire.Waits.Select(Of)],
+        Waits = [.. wire.Waits.Select(Of).Select(wait => wait.IsForProgram ? WithCommand(wait, wire) : wait)],
     };
+
+    private static Views.CampaignWait WithCommand(Views.CampaignWait wait, ShowCampaignReply wire)
+    {
+        string command = Authoring.ResumeCommand.ToContinue(wire.Launch?.CommandLine ?? "", wait.Facts.Wait!.Subject);
+        return wait with
+        {
+            Command = command,
+            Remedy = $"cancel it, or continue it{Authoring.ResumeCommand.NoteOn(command)}: {command}",
+        };
+    }
 
     internal static Views.CampaignWait Of(Protocol.V1.CampaignWait wire) =>
         new(wire.Activity, wire.Count, wire.Reason, wire.Remedy)
@@ -40,6 +50,7 @@ internal static class CampaignMapper
     {
         Usage = ModelCodec.Decode(wire.Usage),
         IsReused = wire.Reused,
+        IsExcused = wire.Excused,
         Layout = wire.Saved.Count + wire.ReadOutputs.Count == 0
             ? ResultLayout.Plain
             : new([.. wire.Saved.Select(one => new Model.SavedOutput(one.Output, one.Path))], [.. wire.ReadOutputs]),

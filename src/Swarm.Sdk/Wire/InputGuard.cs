@@ -13,11 +13,13 @@ namespace Swarm.Sdk.Wire;
 /// <param name="folder">The results folder.</param>
 internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
 {
-    private readonly InputPaths _inputs = new(record.Inputs);
     private readonly ConcurrentQueue<string> _moved = [];
 
     // Whether each target was written. One that is new in an input folder is no input.
     private readonly ConcurrentDictionary<string, bool> _targets = [];
+
+    /// <summary>The inputs, to which the program of an open campaign may add.</summary>
+    internal InputPaths Inputs { get; set; } = new(record.Inputs);
 
     /// <summary>The warning about the inputs that were set aside, if there are any.</summary>
     internal IEnumerable<string> Warnings => _moved.IsEmpty ? [] :
@@ -27,7 +29,7 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
     ];
 
     /// <summary>Whether there is an input at a full path.</summary>
-    internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && _inputs.Contains(path);
+    internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && Inputs.Contains(path);
 
     /// <summary>Whether a file may be written. If an input there has its content, it counts as saved.</summary>
     internal async Task<bool> MayWriteAsync(

@@ -219,6 +219,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             await OpenAsync(campaign, cancellationToken).ConfigureAwait(false);
             _run = campaign;
         }
+        else if (campaign.Program != ProgramState.None)
+        {
+            _guard.Inputs = new(DispatchRecord.Read(campaign.Id).Inputs);
+        }
 
         await Parallel.ForEachAsync(
             activities,

@@ -25,6 +25,12 @@ public sealed class ResumeCommandTests
         Assert.Equal($"swarm campaign run {expected}", ResumeCommand.Of(line, "c1", hasResumed: true, " --local"));
     }
 
+    [Theory]
+    [InlineData("x.cs --no-reuse --local -- --id 3", "c1", "x.cs --no-reuse --local --id c1 -- --id 3")]
+    [InlineData("x.cs --id first", "first-2", "x.cs --id first")]
+    public void To_continue_it_gets_the_id_of_the_programs_first_campaign(string typed, string id, string expected) =>
+        Assert.Equal($"swarm campaign run {expected}", ResumeCommand.ToContinue($"swarm campaign run {typed}", id));
+
     [Fact]
     public void A_rerun_that_resumed_nothing_is_an_option_of_the_program() => Assert.Equal(
         "swarm campaign run x.cs --rerun 3 --resume c1",

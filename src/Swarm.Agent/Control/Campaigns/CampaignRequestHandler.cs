@@ -261,6 +261,10 @@ internal sealed class CampaignRequestHandler(
             reply.RootCause = $"'{name}' failed: {campaign.RootCauseMessage}";
             reply.RootCauseActivity = campaign.Graph.Activities[campaign.RootCause].Name;
         }
+        else if (campaign.Header.Program.State == ProgramState.Failed)
+        {
+            (reply.RootCause, reply.RootCauseActivity) = (campaign.RootCauseMessage, "");
+        }
 
         CampaignGraph graph = campaign.Graph;
         foreach (V1.ActivitySummary activity in reply.Activities)
@@ -276,7 +280,9 @@ internal sealed class CampaignRequestHandler(
         reply.Warnings.AddRange(warnings);
         reply.Waits.AddRange(request.SkipPublished > 0 ? []
             : queries.Stalls.Of(graph.Id, now, core.IsDraining ? [core.Self.Agent] : []).Select(SummaryMapper.Of));
-        reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
+        reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch)
+            : reply.Summary.Program == V1.ProgramState.Absent
+                ? new() { CommandLine = graph.Settings.Launch?.CommandLine ?? "" } : null;
         bool IsListed(int index) => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)
             : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null)

@@ -68,7 +68,11 @@ internal sealed class ProgramRequestHandler(
         (CampaignGraph graph, CampaignHeader header) = await reader.QueryAsync(
             (core, _) =>
             {
-                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                // A new id may be the beginning of another, or a name.
+                CampaignQueries found =
+                    CampaignId.TryParse(request.Campaign, out CampaignId id) && core.Queries.HeaderOf(id) is not null
+                        ? CampaignSelector.Campaign(core.Queries, id.Text)
+                        : throw new SwarmException(ErrorCode.UnknownCampaign, "there is no campaign with this id");
                 CampaignAccess.Require(caller, found, "continue it");
                 return (found.Graph, found.Header);
             },

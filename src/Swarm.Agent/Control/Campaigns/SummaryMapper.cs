@@ -72,6 +72,7 @@ internal static class SummaryMapper
             StagedBytes = figures.StagedBytes,
             Usage = ModelCodec.Encode(figures.Usage),
             Reused = figures.IsReused,
+            Excused = campaign.IsExcused(index),
         };
         summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
         return summary;

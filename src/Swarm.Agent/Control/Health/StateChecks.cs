@@ -107,10 +107,11 @@ internal static class StateChecks
         from same in owner.GroupBy(stall => stall.Cause).Take(MaxCauses)
         let first = same.Aggregate(Stall.Merge)
         let more = first.Count > 1 ? $" and {first.Count - 1} more" : ""
+        let activity = first.Name.Length > 0 ? $"'{Printable.Of(first.Name, 60)}' of " : ""
         let finding = Problem(
             Work,
             owner.Key,
-            $"'{Printable.Of(first.Name, 60)}' of {Printable.Of(first.CampaignName, 60)} ({first.First.Campaign})"
+            $"{activity}{Printable.Of(first.CampaignName, 60)} ({first.First.Campaign})"
             + $"{more}: {Printable.Of(first.Reason, MaxLength)}",
             Printable.Of(first.Remedy, MaxLength))
         select new V1.HealthFinding(finding) { CampaignId = first.First.Campaign.Text };

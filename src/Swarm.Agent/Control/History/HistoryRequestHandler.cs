@@ -23,6 +23,8 @@ internal sealed class HistoryRequestHandler(
             (core, now) =>
             {
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                bool isLastPage = request.FromActivity >= campaign.Graph.Activities.Count
+                    && campaign.LastChange - request.AfterChange <= MaxChanges;
                 return (campaign.Graph, new V1.TraceReply
                 {
                     Summary = SummaryMapper.WithRemote(campaign.Header, core.Queries, now),
@@ -30,6 +32,9 @@ internal sealed class HistoryRequestHandler(
                     HasMessages = CampaignAccess.Has(caller, campaign),
                     IsFromPegasus = PegasusTerms.ApplyTo(campaign.Graph),
                     CanceledFigures = watch.CanceledFiguresOf(campaign.Graph.Id),
+                    Excused = { isLastPage ? campaign.Excused : [] },
+                    ProgramFailure =
+                        campaign.RootCause < 0 && CampaignAccess.Has(caller, campaign) ? campaign.RootCauseMessage : "",
                 });
             },
             cancellationToken);

@@ -139,7 +139,8 @@ internal sealed class OutputIndex
         if (run.Graph != _lastGraph)
         {
             _lastGraph = run.Graph;
-            _given.UnionWith(run.Graph.Files.Select(file => (run.Graph.Id, file.Digest)));
+            _given.UnionWith(run.Graph.Files.Where(file => !RefPath.IsWithin(file.Path, UserPaths.SeenFolder))
+                .Select(file => (run.Graph.Id, file.Digest)));
         }
 
         _given.UnionWith(

@@ -47,6 +47,12 @@ internal sealed partial class CampaignLedger
             }
         }
 
+        // A program that seemed to survive a failure may die of it later. Its last append names all the others again.
+        if (append.State == ProgramState.Failed)
+        {
+            program.Excused.RemoveWhere(index => campaign.Activities[index].State != ActivityState.Canceled);
+        }
+
         Excuse(campaign, IndexesOf(campaign, append.Handled));
         program.State = append.State;
         if (!program.IsOpen)

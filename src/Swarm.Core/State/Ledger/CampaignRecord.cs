@@ -261,7 +261,7 @@ internal sealed partial class CampaignRecord
         }
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
-        spec = WebhookFacts.AddTo(this, spec);
+        spec = TriggerTime.AddTo(Graph, WebhookFacts.AddTo(this, spec));
         spec = MissingInputs.Without(this, index, spec);
 
         // On an agent with one core, its steps could never start beside it.

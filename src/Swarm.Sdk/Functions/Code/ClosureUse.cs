@@ -56,7 +56,7 @@ internal sealed class ClosureUse
     {
         CreatesStepFile |= member.DeclaringType == typeof(StepFile)
             && member.Name is nameof(StepFile.Out) or nameof(StepFile.Result) or nameof(StepFile.Log);
-        NamesTrigger |= member.DeclaringType == typeof(Trigger);
+        NamesTrigger |= member.DeclaringType == typeof(Trigger) && member.Name != $"get_{nameof(Trigger.Time)}";
         if (member is FieldInfo field && field.Module == module)
         {
             _used.Add(field.MetadataToken);

@@ -1,4 +1,3 @@
-using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Values;
 using Swarm.Sdk.Steering;

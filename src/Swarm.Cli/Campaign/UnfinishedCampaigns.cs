@@ -1,19 +1,27 @@
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
 /// Tracks the campaigns that are still running, in case the command that dispatched them is interrupted.
 /// </summary>
-internal sealed class OpenCampaigns(CommandContext context)
+internal sealed class UnfinishedCampaigns(CommandContext context)
 {
     private static readonly TimeSpan s_cancelTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly List<string> _open = [];
+    // Ctrl-C must not wait long for an agent that is gone.
+    private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly List<CampaignNotice> _left = [];
+    private string? _first;
 
     /// <summary>Whether any campaign was accepted.</summary>
-    internal bool HadAny { get; private set; }
+    internal bool HadAny => _first is not null;
+
+    /// <summary>Whether one of them needs its program in order to end.</summary>
+    internal bool HasOpen => _left.Exists(one => one.Writer != 0);
 
     /// <summary>The campaign being submitted, whose acceptance is not yet known.</summary>
     internal string? Submitting { get; set; }
@@ -21,24 +29,28 @@ internal sealed class OpenCampaigns(CommandContext context)
     /// <summary>The message for an interrupt when no campaign is running.</summary>
     internal string IdleMessage { get; set; } = "Interrupted; nothing was dispatched.";
 
-    internal void Add(string id)
+    internal void Add(CampaignNotice campaign)
     {
-        HadAny = true;
         Submitting = null;
-        _open.Add(id);
+        _first ??= campaign.Id;
+        _left.Add(campaign);
     }
 
-    internal void End(string id) => _open.Remove(id);
+    internal void End(string id) => _left.RemoveAll(one => one.Id == id);
 
-    /// <summary>Cancels the running campaigns, or prints how to reattach to them.</summary>
+    /// <summary>Cancels the running campaigns, or prints how to go on with them. Their program has exited.</summary>
     internal async Task LeaveAsync(bool cancels)
     {
         using SwarmClient client = context.Connect();
         using CancellationTokenSource limit = new(s_cancelTimeout, context.Time);
-        string[] left = Submitting is null ? [.. _open] : [.. _open, Submitting];
-        foreach (string id in left)
+        using CancellationTokenSource brief = new(s_leaveTimeout, context.Time);
+        CampaignNotice[] left = Submitting is null ? [.. _left] : [.. _left, new(Submitting, "", "", 0)];
+        foreach (CampaignNotice one in left)
         {
-            context.Terminal.WriteMessage(cancels ? await CancelAsync(client, id, limit.Token) : Interrupted(id));
+            context.Terminal.WriteMessage(
+                cancels ? await CancelAsync(client, one.Id, limit.Token)
+                : one.Writer == 0 ? Interrupted(one.Id)
+                : Describe(one.Id, await new ProgramWatch(client, one).LeaveAsync(brief.Token)));
         }
 
         if (left.Length == 0)
@@ -68,6 +80,20 @@ internal sealed class OpenCampaigns(CommandContext context)
     private string Interrupted(string id) =>
         (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; this does not cancel the campaign.")
         + NextSteps(id);
+
+    private string Describe(string id, ProgramWatch.Standing standing)
+    {
+        string command = ResumeCommand.ToContinue(LaunchRequests.CommandLineOf(context.Pipeline), _first!);
+        return standing switch
+        {
+            ProgramWatch.Standing.Closed => Interrupted(id),
+            ProgramWatch.Standing.Taken => $"Campaign {id} stays open, and was last with another run of its program."
+                + $"{NextSteps(id)}\n  take it over{ResumeCommand.NoteOn(command)}: {command}",
+            _ => $"Campaign {id} stays open without its program; the steps so far still run."
+                + $"\n  continue it{ResumeCommand.NoteOn(command)}: {command}"
+                + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}",
+        };
+    }
 
     private string NextSteps(string id) =>
         $"\n  watch it:  swarm campaign watch {id}{context.AgentFlag}"
