@@ -2,7 +2,6 @@ using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Wire;
-using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Cli.Campaign;
 
@@ -59,8 +58,8 @@ internal sealed class ProgramWatch(SwarmClient client, CampaignNotice notice)
         {
             try
             {
-                V1.ProgramPage? page = await program.ReadAsync(onlyState: true, cancellationToken);
-                if (page is not { State: V1.ProgramState.Running } || page.InSwarm)
+                RecordedProgram? page = await program.ReadAsync(onlyState: true, cancellationToken);
+                if (page is not { State: ProgramState.Running } || page.InSwarm)
                 {
                     return IsLeft(page) ? Standing.Absent : Standing.Closed;
                 }
@@ -89,6 +88,6 @@ internal sealed class ProgramWatch(SwarmClient client, CampaignNotice notice)
         return Standing.Absent;
     }
 
-    private static bool IsLeft(V1.ProgramPage? page) =>
-        page is { State: V1.ProgramState.Running or V1.ProgramState.Absent, InSwarm: false };
+    private static bool IsLeft(RecordedProgram? page) =>
+        page is { State: ProgramState.Running or ProgramState.Absent, InSwarm: false };
 }

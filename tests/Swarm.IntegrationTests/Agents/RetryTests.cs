@@ -34,7 +34,7 @@ public sealed class RetryTests
             await begun.Task;
         });
         RetryCampaignReply reply = await alpha.Create<CampaignRequestHandler>(submissions)
-            .RetryAsync(request, CampaignOwner.Local, CancellationToken.None);
+            .RetryAsync(request, CampaignOwner.Local, null, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);
         Assert.NotEmpty(alpha.Get<CampaignWatch>().Slice(graph.Id, end, 1));
@@ -53,7 +53,7 @@ public sealed class RetryTests
 
         CancelCampaignReply canceled =
             await alpha.Create<CampaignRequestHandler>(After(new LogEntry.CampaignCanceled(graph.Id, "first")))
-                .CancelAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None);
+                .CancelAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, null, CancellationToken.None);
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() =>
             alpha.Create<DeletionRequestHandler>(After(new LogEntry.CampaignRetried(graph.Id, [])))
                 .DeleteAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None));
