@@ -33,4 +33,4 @@ int side = (int)Math.Ceiling(Math.Sqrt((await model).Spots.Length));
 (Output raster, Output truth) = (Measure("raster", side, "raster", side), Measure("truth", 64, "raster", 64));
 var picture = Result("comparison.svg");
 Console.WriteLine(await c.Step("plot").Call(
-    steered => Plot.Compare(Model.Empty.Learn(truth.Path), steered, Model.Empty.Learn(raster.Path), picture.Path), model));
+    found => Plot.Compare(Model.Empty.Learn(truth.Path), found, Model.Empty.Learn(raster.Path), picture.Path), model));

@@ -40,7 +40,8 @@ internal static class Plot
         int side = (int)Math.Sqrt(truth.Spots.Length), cell = Size / side;
         foreach ((int row, Spot[] spots) in truth.Spots.Chunk(side).Index())
         {
-            double[] levels = [.. spots.Select(spot => Math.Round(model == truth ? spot.Signal : model.Predict(spot), 1))];
+            double[] levels =
+                [.. spots.Select(spot => Math.Round(model == truth ? spot.Signal : model.Predict(spot), 1))];
             foreach (int column in Enumerable.Range(0, side).Where(at => at == 0 || levels[at] != levels[at - 1]))
             {
                 yield return $"<path d='M{column * cell} {row * cell}H{Size}v{cell}H{column * cell}' "

@@ -157,7 +157,9 @@ public sealed record ActivitySpec
     /// <summary>The attempt that it stands for in a delegated campaign; it is ignored in any other.</summary>
     internal DelegatedAttempt? Delegated { get; init; }
 
-    /// <summary>The step of the pipeline that it belongs to; null to group it with the activities of like names.</summary>
+    /// <summary>
+    /// The step of the pipeline that it belongs to; null to group it with the activities of like names.
+    /// </summary>
     public string? Step { get; init; }
 
     /// <summary>The places of its outputs in the results tree. They do not affect the reuse of its result.</summary>

@@ -116,7 +116,8 @@ internal static class Appender
 
         if (graph.Hooks[-1].Count + added.Count(one => one.Hook is { Target: null }) > ActivityHook.MaxOfCampaign)
         {
-            problems.Add(null, $"the campaign has more than {ActivityHook.MaxOfCampaign} hooks", "combine some of them");
+            problems.Add(
+                null, $"the campaign has more than {ActivityHook.MaxOfCampaign} hooks", "combine some of them");
         }
 
         CheckPrograms(added, graph.Program < 0 ? 1 : 0, problems);

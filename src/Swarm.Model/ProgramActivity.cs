@@ -1,6 +1,8 @@
 namespace Swarm.Model;
 
-/// <summary>What the SDK, the agent and the host agree on for a program in the swarm (docs/design/steering.md).</summary>
+/// <summary>
+/// What the SDK, the agent and the host agree on for a program in the swarm (docs/design/steering.md).
+/// </summary>
 internal static class ProgramActivity
 {
     /// <summary>The name of the activity that runs the program.</summary>

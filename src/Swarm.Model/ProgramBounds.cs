@@ -1,6 +1,8 @@
 namespace Swarm.Model;
 
-/// <summary>What a campaign's program may add to it while an agent runs that program, without its owner's key.</summary>
+/// <summary>
+/// What a campaign's program may add to it while an agent runs that program, without its owner's key.
+/// </summary>
 /// <param name="Activities">The plugins, placements, data at agents and outside, and the number of activities.</param>
 /// <param name="Secrets">The names of the secrets that they may use.</param>
 internal sealed record ProgramBounds(ExpansionBounds Activities, IReadOnlyList<string> Secrets)

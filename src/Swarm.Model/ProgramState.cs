@@ -9,7 +9,9 @@ public enum ProgramState
     /// <summary>The campaign is open, and its program may add steps.</summary>
     Running = 1,
 
-    /// <summary>The campaign is open, but its program was interrupted. Running it again continues the campaign.</summary>
+    /// <summary>
+    /// The campaign is open, but its program was interrupted. Running it again continues the campaign.
+    /// </summary>
     Absent = 2,
 
     /// <summary>The program has ended. The steps that it added still run.</summary>

@@ -30,7 +30,9 @@ internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyL
         return new ResultLayout(activity.Results, isAllRead ? [""] : read);
     }
 
-    /// <summary>Whether an activity may have results, judged by what it declares and by a short list of files.</summary>
+    /// <summary>
+    /// Whether an activity may have results, judged by what it declares and by a short list of files.
+    /// </summary>
     internal bool MayHaveResults(ActivitySpec activity, OutputManifest? outputs)
     {
         if (activity.IsIntermediate || (Saved.Count == 0 && Read is [""]))

@@ -9,8 +9,8 @@ public sealed partial class Campaign
     private OpenCampaign? _open;
 
     /// <summary>
-    /// Applies if its program awaits steps and is handed to the swarm, by <c>--detach</c> or a trigger. Set it before the
-    /// first await.
+    /// Applies if its program awaits steps and is handed to the swarm, by <c>--detach</c> or a trigger. Set it before
+    /// the first await.
     /// </summary>
     public DetachedProgram Detached { get; set; } = new();
 

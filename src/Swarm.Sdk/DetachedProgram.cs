@@ -1,8 +1,8 @@
 namespace Swarm.Sdk;
 
 /// <summary>
-/// Where a program that awaits its steps runs after <c>--detach</c> or in a trigger, and what it may do there. It has no
-/// key of yours, so you sign these bounds in advance.
+/// Where a program that awaits its steps runs after <c>--detach</c> or in a trigger, and what it may do there. It has
+/// no key of yours, so you sign these bounds in advance.
 /// </summary>
 public sealed record DetachedProgram
 {
@@ -22,14 +22,14 @@ public sealed record DetachedProgram
     public IReadOnlyList<string>? Plugins { get; init; }
 
     /// <summary>
-    /// The agents and <c>tag:NAME</c> placements that its steps may have. A step without a placement gets the first. The
-    /// default is empty, which allows any.
+    /// The agents and <c>tag:NAME</c> placements that its steps may have. A step without a placement gets the first.
+    /// The default is empty, which allows any.
     /// </summary>
     public IReadOnlyList<string> Placements { get; init; } = [];
 
     /// <summary>
-    /// The paths at agents and the URIs at or below which its steps may read and write, besides those of the steps before
-    /// the first await.
+    /// The paths at agents and the URIs at or below which its steps may read and write, besides those of the steps
+    /// before the first await.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 

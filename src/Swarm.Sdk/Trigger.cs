@@ -5,8 +5,8 @@ namespace Swarm.Sdk;
 
 /// <summary>
 /// The scheduled time or the new files of a campaign that a trigger starts. Pass the files to
-/// <see cref="Activity.Reads(Input[])"/>, or mention them in a command line, where they stand for their name in the working
-/// directory.
+/// <see cref="Activity.Reads(Input[])"/>, or mention them in a command line, where they stand for their name in the
+/// working directory.
 /// </summary>
 public static class Trigger
 {

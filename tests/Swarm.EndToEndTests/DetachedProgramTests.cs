@@ -35,14 +35,18 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             var offset = new FileInfo("job/offset.txt");
             for (int round = 0; round < 4; round++)
             {
-                var gate = c.Step("gate", round).Bash($"until [ -e {{swarm.Home.Folder}}/gate{round} ]; do sleep 0.05; done");
-                var image = c.Step("measure", round).Run("./measure.sh", value, Out("image")).After(gate.On("a")).On("a");
+                var gate = c.Step("gate", round)
+                    .Bash($"until [ -e {{swarm.Home.Folder}}/gate{round} ]; do sleep 0.05; done");
+                var image = c.Step("measure", round).Run("./measure.sh", value, Out("image"))
+                    .After(gate.On("a")).On("a");
                 value = int.Parse(await image.Output["image"].ReadTextAsync());
             }
-            Console.WriteLine($"= {await c.Step("last").Call(x => x + int.Parse(File.ReadAllText(offset.FullName)), value)}");
+            var last = c.Step("last").Call(x => x + int.Parse(File.ReadAllText(offset.FullName)), value);
+            Console.WriteLine($"= {await last}");
             """);
 
-        CommandResult detached = (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs", "start.txt")).AssertSuccess();
+        CommandResult detached =
+            (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs", "start.txt")).AssertSuccess();
         string id = detached.Output.Trim();
         Assert.Matches(@"with 3 file\(s\) of yours(.|\n)*secrets +none", detached.Error);
         Directory.Delete(swarm.Home.File("job"), recursive: true);
@@ -73,8 +77,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         }
 
         Task WaitForAttemptAsync(int attempt) => swarm.Queries.FollowAsync(
-            id, "a", s_limit, change => (change.Activity, change.Attempt, change.State) != (Program, attempt, Model.ActivityState.StagingIn)
-                && (change.Activity, change.Attempt, change.State) != (Program, attempt, Model.ActivityState.Running));
+            id, "a", s_limit, change => (change.Activity, change.Attempt) != (Program, attempt)
+                || change.State is not (Model.ActivityState.StagingIn or Model.ActivityState.Running));
     }
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
@@ -102,7 +106,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
                 try { await other(); Console.WriteLine("= allowed"); }
                 catch (Swarm.Model.SwarmException refusal) { Console.WriteLine($"= {refusal.Code}"); }
             }
-            Activity Copy(string from) => c.Step("copy", from).Bash($"cp {new Input($"store://{from}/table")} {Out("t")}");
+            Activity Copy(string from) =>
+                c.Step("copy", from).Bash($"cp {new Input($"store://{from}/table")} {Out("t")}");
             Console.WriteLine($"= {await Copy("open").Output["t"].ReadTextAsync()}");
             await (args[0] == "data" ? Copy("other") : c.Step("secret").Bash($"true").Secret("token")).WaitAsync();
             """);
@@ -116,7 +121,9 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             Assert.Equal(ExitCode.Failed, watched.ExitCode);
             Assert.Contains(remedy, watched.Output + watched.Error);
             CommandResult log = await ann.RunAsync("activity", "logs", excess, Program);
-            Assert.Equal(["= 5000", .. Enumerable.Repeat("= NotAllowed", 4), "= public"], Support.FunctionRuns.LinesOf(log));
+            Assert.Equal(
+                ["= 5000", .. Enumerable.Repeat("= NotAllowed", 3), "= PeerRefused", "= public"],
+                Support.FunctionRuns.LinesOf(log));
         }
     }
 
@@ -184,7 +191,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         swarm.Home.File("job/c.cs", $$"""
             var c = new Swarm.Sdk.Campaign("lost") { Detached = new() { On = "a" } };
             var large = c.Step("large").Map(Enumerable.Range(0, 24), Large);
-            await c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.05; done").On("a").WaitAsync();
+            await c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.05; done")
+                .On("a").WaitAsync();
             Console.WriteLine($"= {(await large).Sum(text => text.Length)}");
             await c.Step("there").Call(() => 1).On("b");
             static string Large(int i)
@@ -228,7 +236,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         await swarm.WaitForCommonViewAsync("scope", "strict");
         string[] add = ["trigger", "add", "frames", "job/c.cs", "--watch", "scope://in", "--settle", "100ms"];
         (await swarm.RunAsync("campaign", "run", "--detach", "job/c.cs")).AssertRefused(ExitCode.Usage, "trigger add");
-        (await swarm.RunAsync("trigger", "add", "t", "job/c.cs", "--cron", "@daily")).AssertRefused(ExitCode.Usage, "--watch");
+        (await swarm.RunAsync("trigger", "add", "t", "job/c.cs", "--cron", "@daily"))
+            .AssertRefused(ExitCode.Usage, "--watch");
         (await swarm.RunAsync([.. add, "strict"])).AssertRefused(ExitCode.NotFound, "refuses generated work");
 
         Assert.Contains("The swarm runs the program", (await swarm.RunAsync(add)).AssertSuccess().Error);

@@ -76,7 +76,8 @@ internal sealed class ControlService(
 
     public override Task<V1.AppendReply> Append(V1.AppendRequest request, ServerCallContext context) =>
         ReplayAsync(
-            context, (caller, token) => programs.AppendAsync(request, caller, context.GetHttpContext().Program(), token));
+            context,
+            (caller, token) => programs.AppendAsync(request, caller, context.GetHttpContext().Program(), token));
 
     public override Task ReadProgram(
         V1.ProgramRequest request, IServerStreamWriter<V1.ProgramPage> responseStream, ServerCallContext context) =>

@@ -33,8 +33,8 @@ internal sealed class ProgramChannels
         new(this);
 
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-        await _accepted.Reader.WaitToReadAsync(cancellationToken) && _accepted.Reader.TryRead(out ConnectionContext? one)
-            ? one : null;
+        await _accepted.Reader.WaitToReadAsync(cancellationToken)
+        && _accepted.Reader.TryRead(out ConnectionContext? one) ? one : null;
 
     public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
 

@@ -54,7 +54,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         try
         {
             await (board is null
-                ? PrintEventsAsync(id, after, limit, cancellationToken) : DrawAsync(board, hasProgram, cancellationToken));
+                ? PrintEventsAsync(id, after, limit, cancellationToken)
+                : DrawAsync(board, hasProgram, cancellationToken));
         }
         finally
         {

@@ -31,7 +31,8 @@ internal static class AddCommand
     private static Command Create(CommandBinder binder, Command command, bool isUpdate)
     {
         Argument<string> name = new("NAME") { Description = "Name of the trigger; its campaigns' ids begin with it" };
-        Argument<FileInfo> file = new("FILE") { Description = "Campaign file in C#, which runs now to make the template" };
+        Argument<FileInfo> file =
+            new("FILE") { Description = "Campaign file in C#, which runs now to make the template" };
         Argument<string[]> arguments = ProgramArguments.Create();
         TriggerOptions when = new();
         LimitOptions limits = new(isUpdate);

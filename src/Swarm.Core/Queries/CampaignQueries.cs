@@ -90,7 +90,9 @@ public sealed class CampaignQueries
     /// <summary>Whether the owner has approved an activity.</summary>
     public bool IsApproved(int index) => Graph.Activities[index].NeedsApproval && _campaign.Gates.ContainsKey(index);
 
-    /// <summary>The logged value of an attempt that is the result, or that a program may have seen; else null.</summary>
+    /// <summary>
+    /// The logged value of an attempt that is the result, or that a program may have seen; else null.
+    /// </summary>
     public byte[]? ValueOf(int index, Attempt attempt) =>
         _campaign.Activities[index].Attempt == attempt ? _campaign.Activities[index].Outputs?.Content
         : _campaign.Program?.FirstValues.GetValueOrDefault(index) is var (first, value) && first == attempt

@@ -1,6 +1,8 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>Converts a campaign's drafts to specs, with the profile and the steps that its command line names.</summary>
+/// <summary>
+/// Converts a campaign's drafts to specs, with the profile and the steps that its command line names.
+/// </summary>
 internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> problems, OpenDraft? open = null)
 {
     private readonly LinkedFolders _folders = new();

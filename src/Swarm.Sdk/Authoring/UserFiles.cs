@@ -10,7 +10,9 @@ internal static class UserFiles
 {
     internal const string Folder = UserPaths.Folder;
 
-    /// <summary>The same for the files of a program that the swarm runs. It may change them before a step gets them.</summary>
+    /// <summary>
+    /// The same for the files of a program that the swarm runs. It may change them before a step gets them.
+    /// </summary>
     internal const string ProgramFolder = ".swarm-program";
 
     /// <summary>In such a program, the folder that stands for the root of the submitting machine; else empty.</summary>
@@ -31,7 +33,9 @@ internal static class UserFiles
     internal static string InRoot(string path) =>
         Root.Length == 0 || !Path.IsPathRooted(path) || RefPath.IsWithin(path, Root) ? path : Root + path;
 
-    /// <summary>The full path of what a user typed. Sheets and files of parameters have no shell to expand '~'.</summary>
+    /// <summary>
+    /// The full path of what a user typed. Sheets and files of parameters have no shell to expand '~'.
+    /// </summary>
     internal static string FullPathOf(string path, string folder)
     {
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);

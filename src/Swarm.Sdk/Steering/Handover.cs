@@ -47,7 +47,9 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
     /// <summary>Submits the program, or adds it to its open campaign.</summary>
     /// <param name="client">The connection.</param>
     /// <param name="recorded">What an earlier run has added; null if the campaign is new.</param>
-    /// <exception cref="SwarmException">The swarm cannot run it or its first steps, or it takes another path.</exception>
+    /// <exception cref="SwarmException">
+    /// The swarm cannot run it or its first steps, or it takes another path.
+    /// </exception>
     internal async Task SendAsync(SwarmClient client, RecordedProgram? recorded)
     {
         FrozenCampaign program = await FreezeAsync().ConfigureAwait(false);

@@ -39,7 +39,8 @@ internal static class HostedProgram
         Environment.SetEnvironmentVariable("TMPDIR", Create("/.tmp"));
         Environment.SetEnvironmentVariable(CampaignFolder.FolderVariable, Create(hosted.Folder));
         Environment.SetEnvironmentVariable(CampaignFreezer.FreshVariable, hosted.IsFresh ? "1" : null);
-        Environment.SetEnvironmentVariable(CampaignFreezer.IdVariable, Environment.GetEnvironmentVariable("SWARM_CAMPAIGN"));
+        Environment.SetEnvironmentVariable(
+            CampaignFreezer.IdVariable, Environment.GetEnvironmentVariable("SWARM_CAMPAIGN"));
         Environment.SetEnvironmentVariable(AgentLocator.AgentVariable, FindSocket());
         LocalZone.AdoptForProgram(work);
         CodeContext code = new(loadsFiles: true);

@@ -69,7 +69,8 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
     {
         ProgramClient program = new(client, id);
         return HostedProgram.IsRunning
-            ? program.PersistAsync(token => program.ReadAsync(false, token), default) : program.ReadAsync(false, default);
+            ? program.PersistAsync(token => program.ReadAsync(false, token), default)
+            : program.ReadAsync(false, default);
     }
 
     private static (CampaignId Id, bool MayExist) ChooseId(Campaign campaign)

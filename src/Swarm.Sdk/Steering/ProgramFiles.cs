@@ -15,7 +15,9 @@ internal static class ProgramFiles
     /// <summary>The inputs of the program's activity.</summary>
     /// <param name="campaign">The campaign.</param>
     /// <param name="first">Its steps before the first await.</param>
-    /// <exception cref="SwarmException">Its folder is too large or cannot be read, or a named file is missing.</exception>
+    /// <exception cref="SwarmException">
+    /// Its folder is too large or cannot be read, or a named file is missing.
+    /// </exception>
     internal static IEnumerable<Input> Of(Campaign campaign, FrozenCampaign first)
     {
         string folder = Path.GetFullPath(CampaignFolder.Of(campaign.File).Resolve("."));
@@ -33,7 +35,8 @@ internal static class ProgramFiles
         HashSet<string> paths =
         [
             .. named,
-            .. (campaign.Detached.Files ?? ContentOf(folder, campaign)).Select(path => UserFiles.FullPathOf(path, folder)),
+            .. (campaign.Detached.Files ?? ContentOf(folder, campaign))
+                .Select(path => UserFiles.FullPathOf(path, folder)),
         ];
         return paths.Where(path => !RefPath.WithFolders(path).Any(above => above != path && paths.Contains(above)))
             .Order(StringComparer.Ordinal)
@@ -43,10 +46,12 @@ internal static class ProgramFiles
     private static IEnumerable<string> ContentOf(string folder, Campaign campaign)
     {
         const string Remedy = "Name what the program and its later steps need, as in "
-            + "c.Detached = new() { Files = [\"fit.py\", \"tables\"] }, or move the campaign file into a folder of its own.";
+            + "c.Detached = new() { Files = [\"fit.py\", \"tables\"] }, or move the campaign file into a folder of "
+            + "its own.";
         try
         {
-            string[] builds = campaign.Launch.ProgramFile.EndsWith(".csproj", StringComparison.Ordinal) ? ["bin", "obj"] : [];
+            string[] builds =
+                campaign.Launch.ProgramFile.EndsWith(".csproj", StringComparison.Ordinal) ? ["bin", "obj"] : [];
             ProjectFolder content = new(folder, campaign, builds, MaxFiles);
             return content.Size is { Files: <= MaxFiles, Bytes: <= MaxBytes }
                 ? content.Inputs.Select(input => input.Name!).Where(name => Path.Exists(Path.Combine(folder, name)))
@@ -58,7 +63,9 @@ internal static class ProgramFiles
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.BadReference, $"The program's folder cannot be read: {unreadable.Message} {Remedy}", unreadable);
+                ErrorCode.BadReference,
+                $"The program's folder cannot be read: {unreadable.Message} {Remedy}",
+                unreadable);
         }
     }
 }

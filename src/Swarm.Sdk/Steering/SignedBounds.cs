@@ -28,9 +28,11 @@ internal static class SignedBounds
             Data = [.. given.Data.Union(used.Where(data => data is DataRef.At or DataRef.Uri).Select(one => $"{one}"))],
             MaxActivities = given.MaxActivities,
         };
-        return new(activities, [.. given.Secrets.Union(steps.SelectMany(EnvironmentOptions.SecretsOf).Select(one => one.Name))])
+        IEnumerable<string> secrets = steps.SelectMany(EnvironmentOptions.SecretsOf).Select(one => one.Name);
+        return new(activities, [.. given.Secrets.Union(secrets)])
         {
-            Firing = [.. TriggerInputs.In(first).Select(input => ActivityInput.Of(input.Ref)).DistinctBy(one => one.Ref)],
+            Firing =
+                [.. TriggerInputs.In(first).Select(input => ActivityInput.Of(input.Ref)).DistinctBy(one => one.Ref)],
         };
     }
 
@@ -47,7 +49,8 @@ internal static class SignedBounds
 
         ProgramBounds fired = program.Steers! with { Firing = [new(DataRef.Parse("agent://FILE"), "FILE")] };
         Appender.Grow(
-            CampaignGraph.Create(first.Id, first.Name, [program with { Inputs = [], Steers = fired }], [], first.Settings),
+            CampaignGraph.Create(
+                first.Id, first.Name, [program with { Inputs = [], Steers = fired }], [], first.Settings),
             new(first.Id, 1, 0) { Activities = first.Activities, Files = first.Files },
             isSigned: false);
     }

@@ -37,8 +37,8 @@ internal sealed class ProgramRequestHandler(
             await barrier.WaitAsync("", cancellationToken);
         }
 
-        if (await reader.QueryAsync((core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken)
-            is not var (graph, owner, site))
+        if (await reader.QueryAsync(
+            (core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken) is not var (graph, owner, site))
         {
             return new V1.AppendReply();
         }
@@ -118,7 +118,8 @@ internal sealed class ProgramRequestHandler(
         ProgramProgress program = campaign.Header.Program;
         return caller.VerificationError is not null || caller.Name != campaign.Owner.Name
                 ? throw new SwarmException(
-                    ErrorCode.NotAllowed, $"only {campaign.Owner}, who owns the campaign, may add to it; you are {caller}")
+                    ErrorCode.NotAllowed,
+                    $"only {campaign.Owner}, who owns the campaign, may add to it; you are {caller}")
             : (program.Appends, program.Writer) == (append.Number, append.Writer) ? null
             : program.State == ProgramState.Canceled
                 ? throw new SwarmException(ErrorCode.Canceled, $"campaign {append.Campaign} was canceled")

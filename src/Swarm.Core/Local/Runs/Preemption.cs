@@ -8,7 +8,9 @@ internal sealed class Preemption
 {
     private HashSet<(ActivityId, Attempt)> _preempted = [];
 
-    /// <summary>Preempts the started runs that have a checkpoint policy, or are the program of their campaign.</summary>
+    /// <summary>
+    /// Preempts the started runs that have a checkpoint policy, or are the program of their campaign.
+    /// </summary>
     internal void Work(LocalRunQueue runs, CampaignLedger ledger, Outbox outbox)
     {
         HashSet<(ActivityId, Attempt)> held = [];

@@ -27,7 +27,9 @@ internal sealed class ProgramRecord
     /// <summary>While it is open: the messages of the failures, of which one may become the root cause.</summary>
     internal SortedDictionary<int, string> Failures { get; } = [];
 
-    /// <summary>The first logged value of each activity that has lost it, since the program may have seen that.</summary>
+    /// <summary>
+    /// The first logged value of each activity that has lost it, since the program may have seen that.
+    /// </summary>
     internal SortedDictionary<int, (Attempt Attempt, byte[] Value)> FirstValues { get; } = [];
 
     internal void Save(SnapshotWriter to) => to
