@@ -56,6 +56,12 @@ internal sealed record CallKey(string Values, string Code, string Members)
         Inputs = [.. spec.Inputs.Where(input => !Replaces(spec, input))],
     };
 
+    /// <summary>The key with a version of the files that the call opens in place, if there is one.</summary>
+    internal CallKey WithOutside(string version) => version is "" ? this : this with { Values = $"{Values}+{version}" };
+
+    /// <summary>The key without that version.</summary>
+    internal CallKey WithoutOutside() => this with { Values = Values.Split('+')[0] };
+
     /// <summary>The names that both keys list with different digests.</summary>
     internal IEnumerable<string> ChangedSince(CallKey earlier)
     {

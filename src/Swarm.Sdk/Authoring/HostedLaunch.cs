@@ -9,4 +9,10 @@ namespace Swarm.Sdk.Authoring;
 /// <param name="MapActivities">See <see cref="Campaign.MapActivities"/>.</param>
 /// <param name="IsFresh">See <see cref="CampaignFreezer.IsFresh"/>.</param>
 internal sealed record HostedLaunch(
-    string Assembly, string Folder, string CurrentFolder, string Home, string StateHome, int MapActivities, bool IsFresh);
+    string Assembly,
+    string Folder,
+    string CurrentFolder,
+    string Home,
+    string StateHome,
+    int MapActivities,
+    bool IsFresh);

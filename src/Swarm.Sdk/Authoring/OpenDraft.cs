@@ -113,10 +113,11 @@ internal sealed class OpenDraft
             .Concat(_campaign.Launch.Pipeline.Profile.Where(entry => !Matched.Contains(entry.Pattern))
                 .Select(ProfileBinder.MatchesNothing));
 
-    // What decides a step's result. Limits and an edit that the step's function cannot reach are no other path.
+    // What the program has decided. Limits, an edit that the step's function cannot reach, and a change of a file that
+    // it opens in place are no other path.
     private static ActivitySpec EssenceOf(ActivitySpec activity)
     {
-        CallKey? key = CallKey.Of(activity);
+        CallKey? key = CallKey.Of(activity)?.WithoutOutside();
         ActivitySpec rest = key is null ? activity : CallKey.RestOf(activity);
         return rest with
         {

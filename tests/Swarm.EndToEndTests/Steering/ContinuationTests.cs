@@ -26,6 +26,7 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
                 if (done == reads[1] && !File.Exists("killed")) await ApproveAsync();
             }
 
+            await c.Step("note").Call(log => File.AppendAllText(log, "note\n"), "{{swarm.ExecutionLog}}").WaitAsync();
             if (!File.Exists("killed")) System.Diagnostics.Process.GetCurrentProcess().Kill();
             await Draw("last").WaitAsync();
 
@@ -50,7 +51,7 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
 
         Assert.Equal(["early", "late"], LinesOf(killed).Select(line => line.Split(' ')[1]));
         Assert.Equal(LinesOf(killed), LinesOf(continued));
-        Assert.Equal(["early", "late", "last"], swarm.Executions());
+        Assert.Equal(["early", "late", "note", "last"], swarm.Executions());
     }
 
     [RequiresTool("nats-server")]

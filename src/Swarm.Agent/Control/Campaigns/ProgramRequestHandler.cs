@@ -38,7 +38,8 @@ internal sealed class ProgramRequestHandler(
         }
 
         if (await reader.QueryAsync(
-            (core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken) is not var (graph, owner, site))
+            (core, _) => Before(core.Queries, append, caller, hosted is null), cancellationToken)
+            is not var (graph, owner, site))
         {
             return new V1.AppendReply();
         }

@@ -14,7 +14,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private readonly Dictionary<string, CodeBundle> _bundles = [];
     private readonly StaticFields _statics = new(problems, warnings);
     private readonly CallSource _source = new();
-    private readonly PathStager _paths = new();
+    private readonly OutsideVersions _outside = new();
     private readonly CallWarnings _warnings = new(warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
@@ -46,7 +46,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             call["statics"] = statics;
         }
 
-        Argument named = _paths.Stage(activity, call, all);
+        Argument named = PathStager.Stage(activity, call, all);
         string described = TextOf(call);
         string given = TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())]));
         activity.Env(FunctionCalls.CallVariable, described).Env(FunctionCalls.ArgumentsVariable, given)
@@ -59,8 +59,10 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
 
         if (code is not null)
         {
+            CallKey key = keys!.Next([described, given, _zone.RulesName], functions)
+                .WithOutside(_outside.Of(all.SelectMany(one => one.Paths)));
             activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent, call["culture"])).Reads(code.Inputs)
-                .Env(CallKey.Variable, $"{keys!.Next([described, given, _zone.RulesName], functions)}");
+                .Env(CallKey.Variable, $"{key}");
             _warnings.Check(activity, keys.Reach, [described, given], named.Paths.Select(one => one.Text).ToHashSet());
         }
     }

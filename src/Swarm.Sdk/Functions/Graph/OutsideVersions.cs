@@ -6,14 +6,16 @@ namespace Swarm.Sdk.Functions.Graph;
 /// <summary>Tells reuse when the files change that functions open in place, by an absolute path.</summary>
 internal sealed class OutsideVersions
 {
+    private const int DigestLength = 32;
     private const int MaxFiles = 100_000;
     private const long MaxHashedBytes = 64L << 20;
 
     private readonly Dictionary<string, (long At, string Version)> _known = [];
 
-    /// <summary>A text that changes with the files at some paths; empty if there are none.</summary>
+    /// <summary>A text that changes with the files at the absolute ones of some paths; empty if there are none.</summary>
     internal string Of(IEnumerable<NamedPath> paths) =>
-        string.Concat(paths.Select(Of).Distinct()) is [_, ..] all ? $"{CodeNode.DigestOf(new(all))}" : "";
+        string.Concat(paths.Where(one => one.IsAbsolute).OrderBy(one => one.Name, StringComparer.Ordinal).Select(Of)
+            .Distinct()) is [_, ..] all ? $"{CodeNode.DigestOf(new(all))}"[^DigestLength..] : "";
 
     // A folder that is too large to compare always counts as changed.
     private static string Read(FileInfo[]? files)

@@ -6,16 +6,14 @@ using Swarm.Sdk.Functions.Values;
 namespace Swarm.Sdk.Functions.Graph;
 
 /// <summary>Gives an activity the files that its strings name, unless it declares something else there.</summary>
-internal sealed class PathStager
+internal static class PathStager
 {
-    private readonly OutsideVersions _outside = new();
-
-    /// <summary>Adds what the host and reuse need to a call.</summary>
+    /// <summary>Adds what the host needs to a call.</summary>
     /// <param name="activity">The activity, with its outputs and the inputs of its settings.</param>
     /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
     /// <param name="values">Its function and its arguments.</param>
     /// <returns>The inputs for them, with the paths that are staged.</returns>
-    internal Argument Stage(Activity activity, JsonObject call, Argument[] values)
+    internal static Argument Stage(Activity activity, JsonObject call, Argument[] values)
     {
         Argument staged = new(activity.Campaign);
         NamedPath[] named = [.. values.SelectMany(one => one.Paths).OrderBy(one => one.Name, StringComparer.Ordinal)];
@@ -52,12 +50,6 @@ internal sealed class PathStager
         if (names.Count > 0 && Array.Exists(uses, use => use.Writes || use.StartsOthers))
         {
             call["files"] = staged.Fit(Source.OfJson(new JsonArray([.. names.Select(name => (JsonNode)name)]), []));
-        }
-
-        // Only reuse looks at this.
-        if (_outside.Of(named.Where(one => one.IsAbsolute)) is [_, ..] version)
-        {
-            call["outside"] = version;
         }
 
         return staged;
