@@ -53,7 +53,7 @@ public sealed class RetryTests
 
         CancelCampaignReply canceled =
             await alpha.Create<CampaignRequestHandler>(After(new LogEntry.CampaignCanceled(graph.Id, "first")))
-                .CancelAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, null, CancellationToken.None);
+                .CancelAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None);
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() =>
             alpha.Create<DeletionRequestHandler>(After(new LogEntry.CampaignRetried(graph.Id, [])))
                 .DeleteAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None));

@@ -22,7 +22,7 @@ public sealed class OpenCampaignViewTests
 
         CampaignTrace trace = _campaign.Trace(ActivityState.Completed) with { Program = ProgramState.Completed };
 
-        Assert.Equal(Enumerable.Range(0, 1000), CriticalPath.Of(trace).Select(step => step.Index));
+        Assert.Equal(Enumerable.Range(0, 1000), Swarm.Analysis.Traces.CriticalPath.Of(trace).Select(step => step.Index));
     }
 
     [Fact]
