@@ -45,7 +45,7 @@ nav:
       - authors/local.md
       - authors/assistants.md
       - authors/sample-sheets.md
-      - authors/dynamic.md
+      - authors/approvals.md
       - authors/survivors.md
       - authors/hooks.md
       - authors/resume.md
@@ -99,6 +99,7 @@ nav:
       - reference/configuration.md
       - reference/sdk.md
       - reference/activities.md
+      - reference/blocks.md
       - reference/sub-campaigns.md
       - reference/grpc.md
       - reference/limits.md
