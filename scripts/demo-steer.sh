@@ -7,9 +7,14 @@ set -euo pipefail
 swarm=$1 results=$2
 shift 2
 export SWARM_AGENT=instrument
+awaits_approval=109
 
 id=$("$swarm" campaign run campaigns/closed-loop/campaign.cs --detach -- --microscope instrument --program-on tag:joined)
-"$swarm" campaign watch "$id" 2>&1 | while read -r _ activity state _ agent _; do
+fields='"activity":"([^"]*)","state":"([^"]*)".*"agent":"([^"]*)","code":([0-9]+)'
+"$swarm" campaign watch "$id" --output json | while read -r event; do
+  [[ $event =~ $fields ]] || continue
+  activity=${BASH_REMATCH[1]} state=${BASH_REMATCH[2]} agent=${BASH_REMATCH[3]} code=${BASH_REMATCH[4]}
+  [ "$code" != "$awaits_approval" ] || state=waits
   case "$activity $state" in
     "campaign-program Running")
       host=$agent

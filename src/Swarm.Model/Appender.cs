@@ -49,7 +49,7 @@ internal static class Appender
             }
             else if (!isSigned && file.Source.Length > 0)
             {
-                problems.Add(null, $"'{Printable.Of(file.Path)}' is of another campaign", "download it beforehand");
+                problems.Add(null, $"'{Printable.Of(file.Path)}' is of another campaign", "name it before the first await");
             }
         }
 

@@ -9,6 +9,9 @@ public sealed record DetachedProgram
     /// <summary>The agent or <c>tag:NAME</c> that runs the program; null for any.</summary>
     public string? On { get; init; }
 
+    /// <summary>The time limit of each of its runs, which an agent's rules may require; null for none.</summary>
+    public TimeSpan? Within { get; init; }
+
     /// <summary>
     /// The files and folders that it gets, from the folder of the campaign file; null for that whole folder. It also
     /// gets the files that it has named before its first await.

@@ -95,6 +95,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             using static Swarm.Sdk.StepFile;
             var c = new Campaign("bounds") { Detached = new() { Data = ["store://open"] } };
             c.Detached = args[0] == "early" ? c.Detached with { Plugins = ["shell"] } : c.Detached;
+            Input earlier = Campaign.OutputOf("earlier", "work", "out");
             Console.WriteLine($"= {(await c.Step("large").Call(() => new string('x', 5000))).Length}");
             using SwarmClient client = SwarmClient.Connect();
             foreach (Func<Task> other in new Func<Task>[]
@@ -107,7 +108,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
                 catch (Swarm.Model.SwarmException refusal) { Console.WriteLine($"= {refusal.Code}"); }
             }
             Activity Copy(string from) =>
-                c.Step("copy", from).Bash($"cp {new Input($"store://{from}/table")} {Out("t")}");
+                c.Step("copy", from).Bash($"cat {new Input($"store://{from}/table")} {earlier} > {Out("t")}");
             Console.WriteLine($"= {await Copy("open").Output["t"].ReadTextAsync()}");
             await (args[0] == "data" ? Copy("other") : c.Step("secret").Bash($"true").Secret("token")).WaitAsync();
             """);
@@ -122,7 +123,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             Assert.Contains(remedy, watched.Output + watched.Error);
             CommandResult log = await ann.RunAsync("activity", "logs", excess, Program);
             Assert.Equal(
-                ["= 5000", .. Enumerable.Repeat("= NotAllowed", 3), "= PeerRefused", "= public"],
+                ["= 5000", .. Enumerable.Repeat("= NotAllowed", 3), "= PeerRefused", "= publicx"],
                 Support.FunctionRuns.LinesOf(log));
         }
     }
@@ -261,16 +262,19 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             home.File($"job/raw/{i}", "");
         }
 
-        home.File("job/c.cs", """
+        home.File("job/c.cs", $$"""
             var c = new Swarm.Sdk.Campaign("plot") { Detached = new() { Files = args.Length > 0 ? args : null } };
             File.WriteAllText("plot.svg", $"{await c.Step("one").Call(() => 1)} {File.Exists("job/raw/7")}");
+            _ = (Environment.GetEnvironmentVariable("MODE"), File.Exists("{{home.File("job/raw/8")}}"));
             await (await c.DispatchAsync()).Completion;
             """);
         string[] run = ["campaign", "run", "--local", "--detach", "job/c.cs"];
 
         (await home.RunAsync(run)).AssertRefused(ExitCode.Usage, "c.Detached = new() { Files");
         (await home.RunAsync([.. run, "missing"])).AssertRefused(ExitCode.Usage, "does not exist");
-        (await home.RunAsync([.. run, "raw/7"])).AssertSuccess();
+        await using ChildProgram handing = home.Start([.. run, "raw/7"], KeyValuePair.Create("MODE", (string?)"fast"));
+        CommandResult handedOver = (await handing.WaitAsync(s_limit)).AssertSuccess();
+        Assert.Matches("(?s)reads the variable MODE, but.*may open '[^']*raw/8'", handedOver.Error);
 
         CommandResult end = (await home.RunAsync("campaign", "watch", "last", "--local")).AssertSuccess();
         Assert.Matches("plot.svg'. To keep a file, let a step write it as a Result", end.Output + end.Error);

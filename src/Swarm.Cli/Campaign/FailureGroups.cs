@@ -57,8 +57,8 @@ internal sealed class FailureGroups(string campaign, string agentFlag)
                 ? $"\n{MessageLayout.NodeHint(later.SuspectGroup!, node)}" : "";
         IEnumerable<string> message = MessageLayout.Indent(CampaignReports.LinesOf(activity.Message + hint));
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
-        string[] debug =
-            DebugProgram.Supports(activity.Plugin) ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
+        string[] debug = DebugProgram.Supports(activity.Plugin) && activity.Name != ProgramActivity.Name
+            ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];
     }

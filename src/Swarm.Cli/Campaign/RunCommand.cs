@@ -63,7 +63,7 @@ internal static class RunCommand
             new("--dry-run") { Description = "Run nothing; with --resume, say what would run and why" };
         Option<bool> detach = new("--detach")
         {
-            Description = "Print the campaign's id and exit; the campaign program exits instead of waiting",
+            Description = "Print the campaign's id and exit; a program that awaits its steps goes on in the swarm",
         };
         Option<string?> results = new("--results")
         {

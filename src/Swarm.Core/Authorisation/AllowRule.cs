@@ -97,7 +97,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
             ? $"{MemoryBytes >> 20} MiB of memory, not {activity.Resources.MemoryBytes >> 20}"
         : MaxMicros > 0 && (activity.TimeLimit is not { } limit || limit.TotalMicroseconds > MaxMicros)
             ? $"a time limit of at most {MaxMicros / 3.6e9:0.###} hours, and the activity has "
-                + (activity.TimeLimit is { } actual ? $"{actual.TotalHours:0.###}" : "none")
+                + (activity.TimeLimit is { } actual ? $"{actual.TotalHours:0.###}"
+                    : activity.Steers is null ? "none" : "none; set the campaign's Detached.Within")
         : null;
 
     // A path with '..' could escape an allowed folder. A bare name could resolve to a bundled file, or be redirected by

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Authoring;
@@ -11,24 +12,33 @@ internal static class EarlierOutputs
     // References look like bundled files below this folder: FOLDER/CAMPAIGN/ACTIVITY/path.
     private const string Folder = ".swarm-earlier";
 
+    // Only a program that is about to be handed to the swarm collects them.
+    private static readonly ConcurrentDictionary<string, bool>? s_named = UserFiles.Named is null ? null : [];
+
     internal static Input InputFor(string campaign, string activity, string path)
     {
         string reference =
             RefPath.Join($"{Folder}/{Uri.EscapeDataString(campaign)}/{Uri.EscapeDataString(activity)}", path.Trim('/'));
+        s_named?.TryAdd(reference, true);
         return new Input(reference, path.Trim('/').Length > 0 ? RefPath.BaseName(reference) : activity);
     }
 
     internal static bool Covers(DataRef.Relative reference) =>
         RefPath.IsWithin(reference.Path, Folder) && reference.Path.Count(c => c == '/') >= 2;
 
+    /// <summary>The files of all references so far, which a program in the swarm cannot ask for.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, or a reference names no output.</exception>
+    internal static Task<IReadOnlyList<CarriedFile>> ResolveNamedAsync(SwarmClient? given) =>
+        ResolveAsync([.. (s_named?.Keys ?? []).Order(StringComparer.Ordinal)], given, default);
+
     /// <summary>Asks an agent for the files of the references, with the user's own rights.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or a reference names no output.</exception>
     internal static async Task<IReadOnlyList<CarriedFile>> ResolveAsync(
         IReadOnlyCollection<string> references, SwarmClient? given, CancellationToken cancellationToken)
     {
-        if (references.Count == 0)
+        if (references.Count == 0 || LaunchRequest.OfProcess.Hosted is not null)
         {
-            return [];
+            return [.. references.SelectMany(FindSigned).Distinct()];
         }
 
         using SwarmClient? own = given is null ? SwarmClient.Connect() : null;
@@ -79,4 +89,12 @@ internal static class EarlierOutputs
 
         return [.. files.Values];
     }
+
+    private static IEnumerable<CarriedFile> FindSigned(string reference) =>
+        Array.FindAll(LaunchRequest.OfProcess.Hosted!.Earlier, file => RefPath.IsWithin(file.Path, reference))
+            is [_, ..] files ? files.Select(file => file.ToCarried())
+        : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"A program in the swarm cannot look up '{Printable.Of(reference[(Folder.Length + 1)..], 200)}'. Call "
+            + "Campaign.OutputOf for it before the first await.");
 }

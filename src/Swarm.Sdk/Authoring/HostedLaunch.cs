@@ -8,6 +8,7 @@ namespace Swarm.Sdk.Authoring;
 /// <param name="StateHome">The folder that has <see cref="AgentLocator.StateRoot"/>.</param>
 /// <param name="MapActivities">See <see cref="Campaign.MapActivities"/>.</param>
 /// <param name="IsFresh">See <see cref="CampaignFreezer.IsFresh"/>.</param>
+/// <param name="Earlier">The outputs of other campaigns that it has named.</param>
 internal sealed record HostedLaunch(
     string Assembly,
     string Folder,
@@ -15,4 +16,19 @@ internal sealed record HostedLaunch(
     string Home,
     string StateHome,
     int MapActivities,
-    bool IsFresh);
+    bool IsFresh,
+    HostedLaunch.EarlierFile[] Earlier)
+{
+    /// <summary>A <see cref="CarriedFile"/> with its digest as text.</summary>
+    internal sealed record EarlierFile(string Path, long SizeBytes, string Content, bool Executable, string Source)
+    {
+        internal static EarlierFile Of(CarriedFile file) =>
+            new(file.Path, file.SizeBytes, $"{file.Digest}", file.Executable, file.Source);
+
+        internal CarriedFile ToCarried() =>
+            new(Path, SizeBytes, Digest.TryParse(Content, out Digest digest) ? digest : default, Executable)
+            {
+                Source = Source,
+            };
+    }
+}

@@ -19,8 +19,9 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
     internal static bool IsRequestedFor(Campaign campaign) => CampaignNotice.IsDetached || campaign.Launch.IsForTrigger;
 
     /// <summary>The campaign that has only the program's activity.</summary>
+    /// <param name="client">The connection; null for the default one.</param>
     /// <exception cref="SwarmException">The program cannot be sent, or its first steps exceed its bounds.</exception>
-    internal async Task<FrozenCampaign> FreezeAsync()
+    internal async Task<FrozenCampaign> FreezeAsync(SwarmClient? client)
     {
         if (CampaignNotice.HasAnnounced)
         {
@@ -31,17 +32,24 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         }
 
         Campaign carrier = new(campaign.Name, first.Graph.Id.Text, campaign.File) { Launch = new() };
-        AddProgram(carrier);
+        CarriedFile[] earlier = [.. await EarlierOutputs.ResolveNamedAsync(client).ConfigureAwait(false)];
+        IEnumerable<string> warnings = AddProgram(carrier, earlier);
         FrozenCampaign frozen = await carrier.FreezeAsync(default).ConfigureAwait(false);
         ActivitySpec program = frozen.Graph.Activities[0] with
         {
             Resources = new(MilliCores: 1),
             Steers = SignedBounds.Of(campaign, first.Graph),
         };
-        SignedBounds.Require(program, first.Graph);
+        SignedBounds.Require(program, first.Graph, earlier);
         CampaignGraph graph = CampaignGraph.Create(
-            first.Graph.Id, campaign.Name, [program], frozen.Graph.Files, first.Graph.Settings);
-        return first with { Graph = graph, Bytes = CampaignBytes.Encode(graph), Files = frozen.Files };
+            first.Graph.Id, campaign.Name, [program], [.. frozen.Graph.Files, .. earlier], first.Graph.Settings);
+        return first with
+        {
+            Graph = graph,
+            Bytes = CampaignBytes.Encode(graph),
+            Files = frozen.Files,
+            Warnings = [.. first.Warnings, .. warnings],
+        };
     }
 
     /// <summary>Submits the program, or adds it to its open campaign.</summary>
@@ -52,7 +60,7 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
     /// </exception>
     internal async Task SendAsync(SwarmClient client, RecordedProgram? recorded)
     {
-        FrozenCampaign program = await FreezeAsync().ConfigureAwait(false);
+        FrozenCampaign program = await FreezeAsync(client).ConfigureAwait(false);
         if (recorded is null)
         {
             await RequirePlacesAsync(client).ConfigureAwait(false);
@@ -70,12 +78,12 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
             CampaignAppend append = new(id, recorded.Appends + 1, Random.Shared.NextInt64(1, long.MaxValue))
             {
                 Activities = program.Graph.Activities,
-                Files = [.. files.Select(file => file.Carried)],
+                Files = [.. program.Graph.Files.Where(file => !replay.Files.ContainsKey(file.Path))],
             };
             warnings = await new ProgramClient(client, id).AppendAsync(append, files, default).ConfigureAwait(false);
         }
 
-        await CampaignNotice.AnnounceAsync(program, [.. first.Warnings, .. warnings], default).ConfigureAwait(false);
+        await CampaignNotice.AnnounceAsync(program, [.. program.Warnings, .. warnings], default).ConfigureAwait(false);
     }
 
     // Otherwise the owner would learn of a wrong placement only from the program's log.
@@ -90,17 +98,21 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         }
     }
 
-    private void AddProgram(Campaign carrier)
+    // It returns the warnings about the program.
+    private IEnumerable<string> AddProgram(Campaign carrier, CarriedFile[] earlier)
     {
         Assembly entry = Assembly.GetEntryAssembly()!;
         Activity program = carrier
             .Plugin(ProgramActivity.Name, FunctionCalls.Plugin, FunctionCalls.Program, ProgramActivity.Flag)
             .Lease(TimeSpan.Zero).Reads([.. ProgramFiles.Of(campaign, first)]);
         _ = campaign.Detached.On is { } place ? program.On(place) : program;
+        _ = campaign.Detached.Within is { } limit ? program.Within(limit) : program;
         new LocalZone().AddTo(program);
+        CodeBundle code;
         try
         {
-            program.Reads(new CodeBundle([entry]).Inputs);
+            code = new([entry]);
+            program.Reads(code.Inputs);
         }
         catch (UnsendableException refused)
         {
@@ -126,10 +138,12 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
                 Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
                 Path.GetFullPath(Path.GetDirectoryName(AgentLocator.Default.StateRoot)!),
                 campaign.MapActivities,
-                CampaignFreezer.IsFresh),
+                CampaignFreezer.IsFresh,
+                [.. earlier.Select(HostedLaunch.EarlierFile.Of)]),
         };
         program.Reads(Bundle(
             JsonSerializer.SerializeToUtf8Bytes(launch, LaunchJson.Default.LaunchRequest), HostedProgram.LaunchFile));
+        return ProgramWarnings.Of(new(code.Graph, [entry.EntryPoint!], []), campaign.Launch.Arguments);
 
         static Input Bundle(byte[] content, string name) =>
             new(GeneratedFiles.Write("value", append => append(content)), name);

@@ -29,7 +29,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         FrozenCampaign frozen = await draft.FreezeAsync(given).ConfigureAwait(false);
         if (campaign.Launch.IsForTrigger)
         {
-            frozen = await new Handover(campaign, frozen).FreezeAsync().ConfigureAwait(false);
+            frozen = await new Handover(campaign, frozen).FreezeAsync(given).ConfigureAwait(false);
         }
 
         await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);

@@ -37,8 +37,11 @@ internal static class SignedBounds
     }
 
     /// <summary>Requires that they allow the first steps.</summary>
+    /// <param name="program">The activity with the bounds.</param>
+    /// <param name="first">The steps before the first await.</param>
+    /// <param name="earlier">The outputs of other campaigns that the owner signs with it.</param>
     /// <exception cref="CampaignInvalidException">They are invalid, or do not.</exception>
-    internal static void Require(ActivitySpec program, CampaignGraph first)
+    internal static void Require(ActivitySpec program, CampaignGraph first, CarriedFile[] earlier)
     {
         ProblemList problems = new();
         Appender.CheckPrograms([program], 1, problems);
@@ -50,8 +53,8 @@ internal static class SignedBounds
         ProgramBounds fired = program.Steers! with { Firing = [new(DataRef.Parse("agent://FILE"), "FILE")] };
         Appender.Grow(
             CampaignGraph.Create(
-                first.Id, first.Name, [program with { Inputs = [], Steers = fired }], [], first.Settings),
-            new(first.Id, 1, 0) { Activities = first.Activities, Files = first.Files },
+                first.Id, first.Name, [program with { Inputs = [], Steers = fired }], earlier, first.Settings),
+            new(first.Id, 1, 0) { Activities = first.Activities, Files = [.. first.Files.Except(earlier)] },
             isSigned: false);
     }
 
@@ -59,7 +62,7 @@ internal static class SignedBounds
     internal static string Describe(CampaignGraph campaign)
     {
         ProgramBounds bounds = campaign.Bounds;
-        CarriedFile[] files = [.. campaign.Files.Where(file => !GeneratedFiles.Is(file.Path))];
+        CarriedFile[] files = [.. campaign.Files.Where(file => !GeneratedFiles.Is(file.Path) && file.Source is "")];
         string size = ByteSizes.Format(files.Sum(one => one.SizeBytes));
         return $"""
             The swarm runs the program, with {files.Length} file(s) of yours ({size}). Its steps may have:

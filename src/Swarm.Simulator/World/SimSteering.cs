@@ -220,7 +220,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         });
     }
 
-    private static LogEntry.CampaignAppended Entry(CampaignAppend append)
+    internal static LogEntry.CampaignAppended Entry(CampaignAppend append)
     {
         byte[] bytes = Protocol.AppendCodec.Encode(append);
         return new(append, Digest.Of(bytes), bytes.Length);

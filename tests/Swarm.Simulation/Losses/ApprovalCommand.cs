@@ -22,27 +22,16 @@ public static class ApprovalCommand
     /// <exception cref="SimulationException">A checker failed.</exception>
     public static int CountRequests(bool isResumed, bool isChanged, int protocol, int reviews = 0)
     {
-        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
         LogEntry.CampaignSubmitted first = Campaign("first", "a", null, reviews);
         LogEntry.CampaignSubmitted second = Campaign("second", isChanged ? "b" : "a", first.Graph.Id, reviews);
-        Simulator simulator = new(1, new SimOptions
-        {
-            Scale = new SimScale(1, 1, 1, 1, 0),
-            Scenario = new Scenario("approvals", [offer], isResumed ? [(0, first), (10, second)] : [(0, first)]),
-            IsUserSteady = true,
-            Plan = FaultPlan.None,
-            Protocol = protocol,
-        });
+        Simulator simulator =
+            Start(isResumed ? [(0, first), (10, second)] : [(0, first)], protocol, isChanged && !isResumed);
         SimWorld world = simulator.World;
-        world.Runs.VariesOutputs = isChanged && !isResumed;
-        world.Begin();
-        simulator.Rest(Scenario.StartMicros);
         SimAgent agent = world.Agents[0];
         CoreQueries queries = agent.Process!.Core.Queries;
         int requests = 0;
-        while (world.User.Completed < world.Campaigns)
+        while (Advance(simulator))
         {
-            simulator.Rest(StepMicros);
             if (requests == 1 && isChanged && !isResumed && protocol >= ProtocolVersion.OutdatedReaders
                 && queries.Find(first.Graph.Id)!.Activity(2).State == ActivityState.Completed)
             {
@@ -58,14 +47,52 @@ public static class ApprovalCommand
 
                 world.EventLog.Append(agent, new LogEntry.ApprovalDecided(id, "review", true, ""), _ => { });
             }
+        }
 
-            if (world.Clock.Now > LongestMicros)
+        return requests;
+    }
+
+    /// <summary>How often the owner is asked if a program adds the approval after the draft, and is resumed.</summary>
+    /// <param name="isChanged">Whether the second draft has another command.</param>
+    /// <param name="isAwaited">Whether the program waits for the draft.</param>
+    /// <exception cref="SimulationException">A checker failed.</exception>
+    public static int CountRequestsOfProgram(bool isChanged, bool isAwaited)
+    {
+        ActivitySpec draft = new() { Name = "draft", Plugin = "noop", TimeLimit = TimeSpan.FromMinutes(1) };
+        ActivitySpec[] review = [draft with { Name = "review", NeedsApproval = true }];
+        LogEntry.CampaignSubmitted first = Open("first", draft, null);
+        LogEntry.CampaignSubmitted second =
+            Open("second", draft with { Arguments = isChanged ? ["b"] : [] }, first.Graph.Id);
+        Simulator simulator = Start([(0, first), (10, second)], ProtocolVersion.Latest, false);
+        (SimWorld world, int requests) = (simulator.World, 0);
+        CoreQueries queries = world.Agents[0].Process!.Core.Queries;
+        while (Advance(simulator))
+        {
+            foreach (CampaignQueries campaign in queries.Campaigns.Select(id => queries.Find(id)!))
             {
-                throw world.Monitor.Violation("the campaigns do not complete");
+                CampaignId id = campaign.Graph.Id;
+                if (campaign.Header.Program.IsOpen && campaign.Activity(0).State == ActivityState.Completed)
+                {
+                    Append(SimSteering.Entry(
+                        new(id, 1, 1) { Activities = isAwaited ? review : [], State = ProgramState.Completed }));
+                }
+                else if (campaign.Graph.Activities.Count > 1 && campaign.AwaitsApproval(1))
+                {
+                    requests++;
+                    Append(new LogEntry.ApprovalDecided(id, "review", true, ""));
+                }
             }
         }
 
         return requests;
+
+        void Append(LogEntry entry) => world.EventLog.Append(world.Agents[0], entry, _ => { });
+
+        LogEntry.CampaignSubmitted Open(string id, ActivitySpec step, CampaignId? resumes) => new(
+            CampaignGraph.Create(
+                CampaignId.Parse(id), id, isAwaited ? [step] : [step, .. review], [],
+                new() { ResumeFrom = resumes, IsOpen = true }),
+            Digest.Of([1]));
     }
 
     internal static int Run(Action<string> write)
@@ -97,8 +124,44 @@ public static class ApprovalCommand
             }
         }
 
+        (bool, bool)[] programs = [(false, false), (false, true), (true, false), (true, true)];
+        foreach ((bool isChanged, bool isAwaited) in programs)
+        {
+            if (CountRequestsOfProgram(isChanged, isAwaited) is var requests && requests != (isChanged ? 2 : 1))
+            {
+                write($"seed 1: a program asks {requests} times (awaited: {isAwaited}, changed: {isChanged})");
+                return 1;
+            }
+        }
+
         write("the owner is asked again exactly after a change");
         return 0;
+    }
+
+    private static Simulator Start((double, LogEntry.CampaignSubmitted)[] campaigns, int protocol, bool variesOutputs)
+    {
+        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
+        Simulator simulator = new(1, new SimOptions
+        {
+            Scale = new SimScale(1, 1, 1, 1, 0),
+            Scenario = new Scenario("approvals", [offer], campaigns),
+            IsUserSteady = true,
+            Plan = FaultPlan.None,
+            Protocol = protocol,
+        });
+        simulator.World.Runs.VariesOutputs = variesOutputs;
+        simulator.World.Begin();
+        simulator.Rest(Scenario.StartMicros);
+        return simulator;
+    }
+
+    // False once the campaigns have completed.
+    private static bool Advance(Simulator simulator)
+    {
+        SimWorld world = simulator.World;
+        simulator.Rest(StepMicros);
+        return world.Clock.Now <= LongestMicros ? world.User.Completed < world.Campaigns
+            : throw world.Monitor.Violation("the campaigns do not complete");
     }
 
     private static string ViewOf(int depth) => depth == 0 ? "draft" : $"view{depth}";

@@ -225,6 +225,14 @@ public sealed class DynamicLedgerTests
         bool isResumed, bool isChanged, int protocol, int requests) =>
         Assert.Equal(requests, ApprovalCommand.CountRequests(isResumed, isChanged, protocol));
 
+    [Theory]
+    [InlineData(false, false, 1)]
+    [InlineData(false, true, 1)]
+    [InlineData(true, false, 2)]
+    [InlineData(true, true, 2)]
+    public void A_resumed_program_asks_again_after_a_changed_step(bool isChanged, bool isAwaited, int requests) =>
+        Assert.Equal(requests, ApprovalCommand.CountRequestsOfProgram(isChanged, isAwaited));
+
     [Fact]
     public void A_policy_that_lists_plugins_allows_generated_work_only_with_expand()
     {

@@ -52,11 +52,11 @@ internal static class RunTools
     [
         new("check_campaign", ToolEffect.RunsCode,
             "Checks a campaign, and shows its problems or its plan. No activity runs, but a C# file is compiled and "
-            + "its program runs with the user's rights up to its first dispatch.",
+            + "its program runs with the user's rights up to its first dispatch or await.",
             s_launch, async (given, token) => ToolReply.Of(await runner.RunAsync(Launch(DryRun, given), token))),
         new("run_campaign", ToolEffect.RunsCode,
             "Submits a campaign, whose programs run with the user's rights, and returns its id without waiting. A C# "
-            + "program ends where it would first wait. The campaign continues when this server has ended.",
+            + "program that awaits its steps goes on in the swarm. The campaign continues when this server has ended.",
             s_launch, async (given, token) => ToolReply.Of(await runner.RunAsync(Launch("--detach", given), token))),
         new("cancel_campaign", ToolEffect.Cancels,
             "Cancels a campaign, and stops its running activities.",

@@ -2,7 +2,8 @@ namespace Swarm.Core.State.Ledger;
 
 /// <summary>
 /// What an approval stands for, from protocol 10: the activities that wait for it, and in a block all that it is
-/// connected with for the same item. It has no command of its own, so its fingerprint shows none of that.
+/// connected with for the same item. In an open campaign it also stands for all earlier steps, since its program may
+/// have awaited them. It has no command of its own, so its fingerprint shows none of that.
 /// </summary>
 /// <remarks>Replay depends on it: a change to what it compares is a new replicated rule.</remarks>
 internal static class ApprovalScope
@@ -10,6 +11,11 @@ internal static class ApprovalScope
     /// <summary>Why an approval of an earlier campaign does not count in this one; null if it does.</summary>
     internal static string? ChangeSince(CampaignRecord earlier, CampaignRecord campaign, int approval, int protocol)
     {
+        if (FindNewBefore(earlier, campaign, approval, protocol) is { } step)
+        {
+            return $"it comes after '{Printable.Of(step)}', which changed or ran again";
+        }
+
         CampaignGraph graph = campaign.Graph;
         string? generator = graph.Activities[approval].GeneratedBy;
         HashSet<int> seen = [approval];
@@ -47,6 +53,12 @@ internal static class ApprovalScope
         int[] Siblings(ReadOnlySpan<int> children) =>
             [.. children.ToArray().Where(child => graph.Activities[child].GeneratedBy == generator)];
     }
+
+    private static string? FindNewBefore(CampaignRecord earlier, CampaignRecord campaign, int approval, int protocol) =>
+        campaign.Graph.Activities.Take(campaign.Program is null ? 0 : approval).Where((step, index) =>
+            step is { Steers: null, Hook: null, Plugin: not Expansion.Plugin } && !campaign.IsReused(index)
+            && (campaign.Activities[index].State == ActivityState.Completed
+                || HasChanged(earlier, campaign, step.Name, protocol))).FirstOrDefault()?.Name;
 
     private static bool HasChanged(CampaignRecord earlier, CampaignRecord campaign, string name, int protocol) =>
         !earlier.Graph.TryFind(name, out int old) || !campaign.Graph.TryFind(name, out int index)

@@ -30,9 +30,7 @@ internal sealed class CallWarnings(List<string> warnings)
     internal void Check(Activity call, CodeReach reach, string[] values, IReadOnlySet<string> staged)
     {
         bool isFirst = !_uses.TryGetValue(reach, out FileUse? use);
-        (string Text, MemberInfo? Next)[] literals = isFirst ? [.. LiteralsOf(reach)] : [];
-        foreach ((string name, _) in literals.Where(one =>
-            one.Next is { Name: nameof(Environment.GetEnvironmentVariable) } && IsOnlyHere(one.Text, call)).Take(1))
+        foreach (string name in isFirst ? ShellVariables.ReadBy(reach).Where(one => !IsSetBy(call, one)).Take(1) : [])
         {
             Warn(call, $"reads the variable {Printable.Of(name)}, but functions do not get the variables of your "
                 + "shell; read it outside the function");
@@ -54,7 +52,7 @@ internal sealed class CallWarnings(List<string> warnings)
             return;
         }
 
-        string? path = literals.Select(one => one.Text)
+        string? path = (isFirst ? use.Literals : [])
             .Where(text => text is not ['/', ..] || OutsidePaths.MayBeData(text))
             .Concat(values.SelectMany(
                 json => ValueTexts.In(json, name => _read.Add((reach, name)) ? MaxBundledBytes : 0)))
@@ -76,22 +74,12 @@ internal sealed class CallWarnings(List<string> warnings)
             + (!use.Writes ? ToRead : use.ReadsByName || use.StartsOthers ? $"{ToRead}; {ToWrite}" : ToWrite);
     }
 
-    private static IEnumerable<(string Text, MemberInfo? Next)> LiteralsOf(CodeReach reach) =>
-        from reached in reach.Reached
-        from one in reached.Node.Instructions.Index()
-        where one.Item.Operand is string
-        select ((string)one.Item.Operand,
-            reached.Node.Instructions.ElementAtOrDefault(one.Index + 1).Operand as MemberInfo);
-
     private static bool AsksForFileTime(CodeReach reach) =>
         reach.Reached.SelectMany(one => one.Node.Instructions).Select(one => one.Operand).OfType<MethodInfo>().Any(
             one => one.DeclaringType?.Namespace == typeof(File).Namespace && one.ReturnType == typeof(DateTime));
 
-    private static bool IsOnlyHere(string variable, Activity call) =>
-        Environment.GetEnvironmentVariable(variable) is not null && !call.Draft.Environment.ContainsKey(variable)
-        && variable is not ("PATH" or "HOME" or "USER" or "TZ" or "TMPDIR" or "LANG")
-        && !variable.StartsWith("SWARM_", StringComparison.Ordinal)
-        && !call.Draft.Options.GetValueOrDefault(EnvironmentOptions.Secrets, "")
+    private static bool IsSetBy(Activity call, string variable) => call.Draft.Environment.ContainsKey(variable)
+        || call.Draft.Options.GetValueOrDefault(EnvironmentOptions.Secrets, "")
             .Contains($"{variable}=", StringComparison.Ordinal);
 
     // The value of a sent file is its staged path. A function that reads nothing by name may have its name as a label.

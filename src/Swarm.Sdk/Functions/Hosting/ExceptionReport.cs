@@ -7,9 +7,7 @@ namespace Swarm.Sdk.Functions.Hosting;
 /// <summary>Prints a function's exception, and last the line that becomes the failure's message.</summary>
 internal static class ExceptionReport
 {
-    /// <summary>What follows the message of an exception about a missing file.</summary>
-    internal const string FileHint = " A function gets only the files that it takes, captures or names in a string.";
-
+    private const string FileHint = " A function gets only the files that it takes, captures or names in a string.";
     private const int MaxMessageLength = 1000;
 
     private static readonly string[] s_ownFrames =

@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using Swarm.Sdk.Functions.Hosting;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Results;
@@ -27,7 +26,7 @@ internal static partial class ThrownException
         try
         {
             Exception thrown = (Exception)RuntimeHelpers.GetUninitializedObject(type);
-            s_withMessage.Invoke(thrown, [message.Replace(ExceptionReport.FileHint, "", StringComparison.Ordinal)]);
+            s_withMessage.Invoke(thrown, [message]);
 
             // An override may need fields that only a constructor sets, and would fail each ToString.
             _ = $"{thrown.Message}{thrown}";

@@ -115,8 +115,9 @@ public sealed class CallGraphTests
         CampaignInvalidException refusal = await Assert.ThrowsAsync<CampaignInvalidException>(DescribeAsync);
 
         Assert.Equal(["a", "none", "map", "shared"], refusal.Problems.Select(problem => problem.Activity));
-        Assert.Contains("DispatchAsync", Assert.Throws<SwarmException>(() => call.Value).Message);
-        Assert.Contains("DispatchAsync", (await Assert.ThrowsAsync<SwarmException>(() => call.GetAsync())).Message);
+        Assert.Contains("await it", Assert.Throws<SwarmException>(() => call.Value).Message);
+        Assert.Equal(
+            refusal.Message, (await Assert.ThrowsAsync<CampaignInvalidException>(() => call.GetAsync())).Message);
     }
 
     private async Task<string[]> DescribeAsync() =>

@@ -1,0 +1,27 @@
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Code;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>Finds what a program has on this machine, but would not have in the swarm.</summary>
+internal static class ProgramWarnings
+{
+    /// <param name="reach">The code of its entry point.</param>
+    /// <param name="arguments">Its arguments.</param>
+    internal static IEnumerable<string> Of(CodeReach reach, IEnumerable<string> arguments)
+    {
+        foreach (string name in ShellVariables.ReadBy(reach).Distinct())
+        {
+            yield return $"the program reads the variable {Printable.Of(name)}, but in the swarm it does not get the "
+                + "variables of your shell; use a parameter, or a secret of the steps";
+        }
+
+        FileUse use = new(reach);
+        if (use.ReadsByName && arguments.Concat(use.Literals)
+            .FirstOrDefault(text => text is ['/', ..] && OutsidePaths.MayBeData(text) && File.Exists(text)) is { } path)
+        {
+            yield return $"the program may open '{Printable.Of(path, 300)}', which in the swarm means that path on its "
+                + "host; to read your file, use a relative path, or the Path of a UserFile";
+        }
+    }
+}
