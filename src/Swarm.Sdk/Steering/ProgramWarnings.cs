@@ -16,8 +16,9 @@ internal static class ProgramWarnings
                 + "variables of your shell; use a parameter, or a secret of the steps";
         }
 
+        // The compiler passes the path of the campaign file to the SDK.
         FileUse use = new(reach);
-        if (use.ReadsByName && arguments.Concat(use.Literals)
+        if (use.ReadsByName && arguments.Concat(use.Literals.Where(text => Path.GetExtension(text) != ".cs"))
             .FirstOrDefault(text => text is ['/', ..] && OutsidePaths.MayBeData(text) && File.Exists(text)) is { } path)
         {
             yield return $"the program may open '{Printable.Of(path, 300)}', which in the swarm means that path on its "
