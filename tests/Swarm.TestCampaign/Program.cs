@@ -11,6 +11,14 @@ if (args is ["--described", string file])
     return;
 }
 
+// A program that awaits its steps ends its campaign by returning.
+if (args is ["--growing", string json])
+{
+    ProgramDescription description = ProgramDescription.Parse(json);
+    await new GrowingProgram(new SwarmSteps(description)).RunAsync(description.Moves);
+    return;
+}
+
 Queue<string> arguments = new(args);
 Campaign campaign = new(Unescape(arguments.Dequeue()));
 Dictionary<string, Activity> activities = [];

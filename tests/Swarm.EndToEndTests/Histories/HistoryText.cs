@@ -15,9 +15,11 @@ internal static class HistoryText
             string[] lines =
             [
                 .. round.Steps.SelectMany(step => Of(step, "")),
+                .. round.Moves.Select(move => $"{move.Kind} {move.Name}, count {move.Count}"),
                 .. round.Files.Select(file => $"{file.Key}: {Printable.Of(file.Value.ReplaceLineEndings(" "), 200)}")
                     .Order(),
-                .. round.HarmsDuring.Select(harm => $"{harm.Value} agent {Round.Victim} when {harm.Key} first runs"),
+                .. round.HarmsDuring.Select(harm =>
+                    $"{harm.Value}{(Round.IsOfProgram(harm.Value) ? "" : $" agent {Round.Victim}")} when {harm.Key} first runs"),
                 $"tool version {round.ToolVersion}, {(round.IsBroken ? "not repaired" : "repaired")}",
             ];
             yield return $"round {index + 1}: "

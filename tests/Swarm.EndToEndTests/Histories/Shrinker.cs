@@ -13,7 +13,8 @@ internal static class Shrinker
         for (int trial = 0; trial < maxTrials; trial++)
         {
             IReadOnlyList<Part>? smaller = Smaller(parts).Select(HistoryGenerator.Fitting).FirstOrDefault(
-                one => one.Any(part => ShapeFeatures.All.Contains(Features.Named(part.Feature)))
+                one => one.Select(part => Features.Named(part.Feature))
+                        .Intersect([.. ShapeFeatures.All, .. ProgramFeatures.Moves]).Any()
                     && tried.Add(string.Join(',', one)));
             if (smaller is null)
             {

@@ -4,7 +4,10 @@ namespace Swarm.EndToEndTests.Histories;
 internal static class Features
 {
     internal static IReadOnlyList<Feature> All { get; } =
-        [.. ShapeFeatures.All, .. SettingFeatures.All, .. ChangeFeatures.All, .. RerunFeatures.All];
+    [
+        .. ShapeFeatures.All, .. SettingFeatures.All, .. ChangeFeatures.All, .. RerunFeatures.All,
+        .. ProgramFeatures.All,
+    ];
 
     internal static Feature Named(string name) => All.FirstOrDefault(feature => feature.Name == name)
         ?? throw new FormatException(

@@ -6,15 +6,45 @@ namespace Swarm.EndToEndTests.Histories;
 internal sealed class HistoryGenerator(IReadOnlyList<Feature> allowed, bool includesOpenFaults)
 {
     private const int SeedsPerPosition = 1000;
+    private const int SeedsPerProgram = 4;
 
     internal IReadOnlyList<Part> Generate(int seed)
     {
         Part dice = new("", seed, 0);
+        bool hasProgram = allowed.Intersect(ProgramFeatures.Moves).Any()
+            && (seed % SeedsPerProgram == 0 || !allowed.Intersect(ShapeFeatures.All).Any());
+        return Fitting(hasProgram ? DrawProgram(dice) : DrawRounds(dice));
+    }
+
+    /// <summary>The parts that have an effect: each fits, and each change is followed by a round.</summary>
+    internal static IReadOnlyList<Part> Fitting(IEnumerable<Part> parts)
+    {
+        List<Part> applied = [];
+        HistoryDraft.Of(parts, "tool", applied);
+        int last = applied.FindLastIndex(part => !ChangeFeatures.All.Contains(Features.Named(part.Feature)));
+        return applied[..(last + 1)];
+    }
+
+    private List<Part> DrawProgram(Part dice)
+    {
+        List<Part> parts = [];
+        Draw(dice, parts, dice.Roll("detached", 3) == 0 ? [ProgramFeatures.Detached] : [], 1);
+        for (int move = 5 + dice.Roll("moves", 4); move > 0; move--)
+        {
+            Draw(dice, parts, ProgramFeatures.Moves, 1);
+            Draw(dice, parts, dice.Roll($"harm {move}", 3) > 0 ? ProgramFeatures.Harms : [], 1);
+        }
+
+        return parts;
+    }
+
+    private List<Part> DrawRounds(Part dice)
+    {
         List<Part> parts = [];
         Draw(dice, parts, ShapeFeatures.All, 3 + dice.Roll("shapes", 4));
         if (parts.Count == 0)
         {
-            parts.Add(new Part("file", seed, 0));
+            parts.Add(new Part("file", dice.Seed, 0));
         }
 
         Draw(dice, parts, SettingFeatures.All, 2 + dice.Roll("settings", 3));
@@ -29,16 +59,7 @@ internal sealed class HistoryGenerator(IReadOnlyList<Feature> allowed, bool incl
             }
         }
 
-        return Fitting(parts);
-    }
-
-    /// <summary>The parts that have an effect: each fits, and each change is followed by a round.</summary>
-    internal static IReadOnlyList<Part> Fitting(IEnumerable<Part> parts)
-    {
-        List<Part> applied = [];
-        HistoryDraft.Of(parts, "tool", applied);
-        int last = applied.FindLastIndex(part => !ChangeFeatures.All.Contains(Features.Named(part.Feature)));
-        return applied[..(last + 1)];
+        return parts;
     }
 
     // Returns how many it has added.

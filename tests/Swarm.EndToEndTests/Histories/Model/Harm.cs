@@ -1,6 +1,6 @@
 namespace Swarm.EndToEndTests.Histories;
 
-/// <summary>What happens to an agent.</summary>
+/// <summary>What happens to an agent, or to the program of a growing campaign.</summary>
 internal enum Harm
 {
     /// <summary>It is killed and started again.</summary>
@@ -17,4 +17,16 @@ internal enum Harm
 
     /// <summary>Its worker is killed, and a new one connects.</summary>
     KillWorker,
+
+    /// <summary>It is suspended, so that all its links fall silent, until the others have removed it.</summary>
+    Freeze,
+
+    /// <summary>The program is killed, and continued.</summary>
+    KillProgram,
+
+    /// <summary>The program's command gets Ctrl-C, and is run again.</summary>
+    Interrupt,
+
+    /// <summary>The same, but the second command hands the program to the swarm.</summary>
+    HandOver,
 }

@@ -67,4 +67,14 @@ internal sealed record Round
 
     /// <summary>The name of the folders for results and transfers, if this is the round of that number.</summary>
     internal string FolderOf(int number) => SharesFolders ? "all" : $"round{number}";
+
+    /// <summary>The program that awaits its steps, which a round has in place of <see cref="Steps"/>.</summary>
+    internal ImmutableList<Move> Moves { get; init; } = [];
+
+    /// <summary>Whether the swarm runs that program from the start.</summary>
+    internal bool IsDetached { get; init; }
+
+    internal bool HarmsAgents => !HarmsBefore.IsEmpty || !HarmsDuring.Values.All(IsOfProgram);
+
+    internal static bool IsOfProgram(Harm harm) => harm is Harm.KillProgram or Harm.Interrupt or Harm.HandOver;
 }

@@ -39,12 +39,17 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
             return TestPrograms.BuildVariables;
         }
 
-        // The command starts a file with a property through DOTNET_HOST_PATH. This stand-in saves the compilation.
         File.WriteAllText(described, json);
-        WriteSource("#:property Described=described.json");
-        string command = ShellWords.Join([.. programs.Shape, "--described", described]);
-        WriteProgram(home.File("host"), $"#!/bin/sh\nexec {command}\n");
-        return [new("DOTNET_HOST_PATH", home.File("host"))];
+        return WriteStandIn("--described", described);
+    }
+
+    /// <summary>Writes the files of a program that awaits its steps, and returns its arguments and variables.</summary>
+    internal (string[] Arguments, KeyValuePair<string, string?>[] Variables) WriteGrowing(Round round)
+    {
+        Directory.CreateDirectory(home.File("campaign"));
+        string[] arguments =
+            ["--growing", new ProgramDescription(round.Moves, Outside, round.HarmsAgents ? Round.Victim : null).ToJson()];
+        return (arguments, WriteStandIn(arguments));
     }
 
     /// <summary>Writes the files that are read in the founder's root.</summary>
@@ -71,6 +76,14 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
                 input => IsProtected(input.Path) ? input with { Path = $"{Round.Founder}://{input.Path}" } : input),
         ],
     };
+
+    // The command starts a file with a property through DOTNET_HOST_PATH. This stand-in saves the compilation.
+    private KeyValuePair<string, string?>[] WriteStandIn(params string[] arguments)
+    {
+        WriteSource("#:property Described=described.json");
+        WriteProgram(home.File("host"), $"#!/bin/sh\nexec {ShellWords.Join([.. programs.Shape, .. arguments])}\n");
+        return [new("DOTNET_HOST_PATH", home.File("host"))];
+    }
 
     private void WriteData(Round round, string folder, Func<string, bool> belongs)
     {

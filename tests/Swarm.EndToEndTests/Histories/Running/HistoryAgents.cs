@@ -13,6 +13,8 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     private readonly List<string> _living = [];
     private readonly HashSet<string> _lost = [];
     private readonly HashSet<string> _retired = [];
+    private readonly HashSet<string> _frozen = [];
+    private readonly HashSet<string> _harmed = [];
     private readonly Dictionary<string, ChildProgram> _workers = [];
     private string _victim = Round.Victim;
     private SlurmCluster? _cluster;
@@ -25,13 +27,21 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
 
     internal IReadOnlySet<string> Retired => _retired;
 
+    internal IReadOnlySet<string> Frozen => _frozen;
+
+    /// <summary>The agents that have had any harm.</summary>
+    internal IReadOnlySet<string> Harmed => _harmed;
+
+    /// <summary>The agent that the next harm hits.</summary>
+    internal string Victim => _victim;
+
     /// <summary>An agent's name begins with its tag.</summary>
     internal static bool HasTag(string agent, string tag) => agent.StartsWith(tag, StringComparison.Ordinal);
 
     /// <summary>Starts as few agents as the rounds need: with three, a majority survives a harm.</summary>
     internal async Task StartAsync(IReadOnlyList<Round> rounds)
     {
-        bool isHarmed = rounds.Any(round => !round.HarmsBefore.IsEmpty || !round.HarmsDuring.IsEmpty);
+        bool isHarmed = rounds.Any(round => round.HarmsAgents);
         bool isPlaced = rounds[0].AllSteps.Any(step => step.Tag == Round.Victim);
         bool isLinked = rounds[0].AllSteps.Any(step => step.Tag == Step.Site);
         if (rounds[0].AllSteps.Any(step => step.IsBatchJob))
@@ -76,9 +86,10 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     internal async Task<string> HarmAsync(Harm harm)
     {
         TestAgent agent = swarm[_victim];
-        if (harm == Harm.KillWorker)
+        _harmed.Add(agent.Name);
+        if (harm is Harm.KillWorker or Harm.Freeze)
         {
-            await ReplaceWorkerAsync(agent.Name);
+            await (harm == Harm.Freeze ? FreezeAsync(agent) : ReplaceWorkerAsync(agent.Name));
             return agent.Name;
         }
 
@@ -108,6 +119,15 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
 
         await swarm.WaitForCommonViewAsync([.. _living]);
         return agent.Name;
+    }
+
+    private async Task FreezeAsync(TestAgent agent)
+    {
+        _frozen.Add(agent.Name);
+        Signals.Stop(agent.ProcessId);
+        await swarm.WaitForViewAsync(Round.Founder, [.. _living.Except([agent.Name])]);
+        Signals.Continue(agent.ProcessId);
+        await swarm.WaitForCommonViewAsync([.. _living]);
     }
 
     private async Task AddAsync(string name, params string[] flags)

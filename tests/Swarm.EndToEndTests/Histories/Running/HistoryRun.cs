@@ -76,7 +76,7 @@ internal sealed class HistoryRun
             Mismatch[] found;
             try
             {
-                found = [.. await CompareAsync(round, index + 1)];
+                found = [.. await (round.Moves.IsEmpty ? CompareAsync(round, index + 1) : CompareProgramAsync(round))];
             }
             catch (TimeoutException late)
             {
@@ -94,6 +94,12 @@ internal sealed class HistoryRun
         }
 
         return [];
+    }
+
+    private async Task<IEnumerable<Mismatch>> CompareProgramAsync(Round round)
+    {
+        await using ProgramRun run = new(_swarm, _agents, _files, round);
+        return await run.CompareAsync();
     }
 
     private async Task<IEnumerable<Mismatch>> CompareAsync(Round round, int number)
