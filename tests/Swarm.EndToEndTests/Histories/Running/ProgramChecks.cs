@@ -29,7 +29,7 @@ internal sealed class ProgramChecks(
 
     private bool WasInterrupted(IEnumerable<CampaignEvent> changes) =>
         changes.Last() is { State: ActivityState.Failed, Code: ErrorCode.AlreadyStarted }
-        && changes.Any(change => agents.Harmed.Contains(change.Agent ?? ""));
+        && changes.Any(change => agents.Harmed.Contains(change.Agent));
 
     private IEnumerable<Mismatch> CheckNotes(IReadOnlyList<string> expected)
     {
@@ -96,7 +96,7 @@ internal sealed class ProgramChecks(
 
         // Only an agent that has left the swarm takes outputs with it.
         if (_changes[name].SkipLast(1).Any(change => change.State == ActivityState.Completed
-            && !agents.Lost.Contains(change.Agent!) && !agents.Frozen.Contains(change.Agent!)))
+            && !agents.Lost.Contains(change.Agent) && !agents.Frozen.Contains(change.Agent)))
         {
             yield return new("ran", $"{name} was opened again after it had completed");
         }
