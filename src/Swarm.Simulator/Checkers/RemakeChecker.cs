@@ -13,6 +13,7 @@ internal sealed class RemakeChecker
     private readonly SortedDictionary<ActivityId, Attempt> _results = [];
     private readonly Dictionary<CampaignId, CampaignGraph> _graphs = [];
     private readonly HashSet<ActivityId> _reused = [];
+    private readonly Dictionary<CampaignId, (AgentId, Attempt)?> _hosts = [];
     private int _copies = 1;
     private long _requestMicros;
 
@@ -28,7 +29,8 @@ internal sealed class RemakeChecker
     /// <summary>Checks an entry against the events and state of the first process that applied it.</summary>
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
     {
-        string? wrong = entry.Event is LogEntry.CampaignRetried retried ? CheckRetry(retried, events, queries) : null;
+        string? wrong = entry.Event is LogEntry.CampaignRetried retried
+            ? CheckRetry(IsFenced(entry.Author, retried) ? retried with { Lost = [] } : retried, events, queries) : null;
         events.ForEach(Follow);
         if (entry.Event is LogEntry.CampaignDeleted or LogEntry.RetentionDue or LogEntry.HostingReleased)
         {
@@ -50,6 +52,10 @@ internal sealed class RemakeChecker
         && queries.View.Find(author) is not null && queries.ProofAgainst(author) is null
         && queries.GetEvictionReason(author) is null
         && changed.Requester.User.IsInGroup(CampaignOwner.Operators) && changed.Requester.AtMicros > _requestMicros;
+
+    // It comes in the name of a program's attempt that its author does not hold.
+    private bool IsFenced(AgentId author, LogEntry.CampaignRetried retried) =>
+        retried.Attempt is { } attempt && _hosts.GetValueOrDefault(retried.Campaign) != (author, attempt);
 
     // Whether a reused intermediate counts depends on whether anybody has looked for it, which no event shows.
     private string? CheckRetry(LogEntry.CampaignRetried retried, List<AgentEvent> events, CoreQueries queries)
@@ -98,6 +104,11 @@ internal sealed class RemakeChecker
         _results.Remove(id);
         _reused.Remove(id);
         ActivitySpec spec = _graphs[id.Campaign].Activities[id.Index];
+        if (spec.Steers is not null)
+        {
+            _hosts[id.Campaign] = change.State.IsOpen() ? (change.Agent!.Value, change.Attempt) : null;
+        }
+
         if (change.State == ActivityState.Completed && spec is { Hook: null, StartsOnce: false })
         {
             _results[id] = change.Attempt;

@@ -31,7 +31,8 @@ internal sealed class SimStarts(SimWorld world)
             return;
         }
 
-        int allowed = 1 + world.EventLog.Entries.Count(entry => entry.Event is LogEntry.CampaignRetried retried
+        int allowed = 1 + world.EventLog.Entries.Count(entry =>
+            entry.Event is LogEntry.CampaignRetried { Attempt: null } retried
             && retried.Campaign == order.Activity.Campaign && retried.Activities.Contains(order.Activity.Index));
         Started.Add(order.Activity);
         if (Started.Count(one => one == order.Activity) > allowed)

@@ -96,7 +96,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
             }
 
             bool isNew = seen.Progress == default && header.Program.IsOpen;
-            seen.Progress = header.Program;
+            (seen.Progress, seen.Size) = (header.Program, header.Activities);
             foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(one => one.Change)
                 .Where(one => one.Campaign == id && one.Activity >= 0 && one.State.IsFinal()))
             {
@@ -202,6 +202,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
             [step with { Inputs = [ActivityInput.Of(DataRef.Parse("https://example.org/x"))] }],
             [.. Enumerable.Range(0, 41).Select(i => Step($"forged{i}"))],
         ];
+        Retry(run);
         LogEntry.CampaignAppended plain = Entry(empty with { Activities = [step] });
         if (run.Host is null)
         {
@@ -218,6 +219,22 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         {
             Attempt = world.Agents.Count > 1 ? run.Attempt : run.Attempt!.Value.Next.Next,
         });
+    }
+
+    // It names every step, and reports one result as lost. Only that report of the program's host may count.
+    private void Retry(Run run)
+    {
+        LostOutput[] results =
+        [
+            .. world.Monitor.Remakes.Results.Where(result => result.Key.Campaign == run.Campaign)
+                .Select(result => new LostOutput(result.Key.Index, result.Value, IsDenied: false)),
+        ];
+        LogEntry.CampaignRetried retried = new(run.Campaign, [.. Enumerable.Range(0, _campaigns[run.Campaign].Size)])
+        {
+            Attempt = run.Attempt ?? Attempt.First,
+            Lost = results.Length == 0 ? [] : [results[rng.Below(results.Length)]],
+        };
+        Send(rng.Below(2) == 0 ? run.Host : null, retried);
     }
 
     internal static LogEntry.CampaignAppended Entry(CampaignAppend append)
@@ -243,6 +260,8 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         internal ProgramProgress Progress { get; set; }
 
         internal int Rounds { get; set; }
+
+        internal int Size { get; set; }
 
         internal Dictionary<string, ActivityState> Ends { get; } = [];
 

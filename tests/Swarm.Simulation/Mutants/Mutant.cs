@@ -8,6 +8,17 @@ namespace Swarm.Simulation.Mutants;
 public sealed record Mutant(
     string Name, string What, string Command, IReadOnlyList<(string File, string From, string To)> Edits)
 {
+    private const string ModelPrefix = "../Swarm.Model/";
+
+    /// <summary>Whether it changes the model, whose checks of a campaign are replicated rules too.</summary>
+    public bool IsInModel => Edits[0].File.StartsWith(ModelPrefix, StringComparison.Ordinal);
+
+    /// <summary>The name of the project that it changes.</summary>
+    public string Project => IsInModel ? "Swarm.Model" : "Swarm.Core";
+
+    /// <summary>The path of an edit's file in that project.</summary>
+    public string PathOf(string file) => IsInModel ? file[ModelPrefix.Length..] : file;
+
     /// <summary>Parses the list of mutants.</summary>
     /// <exception cref="FormatException">A line is malformed.</exception>
     public static IReadOnlyList<Mutant> Read(string text)

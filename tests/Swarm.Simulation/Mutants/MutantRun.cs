@@ -1,54 +1,63 @@
 using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace Swarm.Simulation.Mutants;
 
-/// <summary>Copies the core, applies one mutant, and searches for its bug.</summary>
+/// <summary>Copies the core or the model, applies one mutant, and searches for its bug.</summary>
 /// <param name="root">The repository root.</param>
 /// <param name="mutant">The mutant.</param>
 /// <param name="limit">The time limit of the search.</param>
 internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
 {
-    private const string Project = """
+    private readonly string _folder = Path.Combine(root, "artifacts", "mutants", mutant.Name);
+    private readonly Assembly _original = Assembly.Load(mutant.Project);
+
+    /// <summary>Whether a checker found it.</summary>
+    internal bool IsFound { get; private set; }
+
+    private string Library => $"{mutant.Project}.dll";
+
+    private string Project => $"""
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <TargetFramework>net10.0</TargetFramework>
             <Nullable>enable</Nullable>
             <ImplicitUsings>enable</ImplicitUsings>
             <LangVersion>latest</LangVersion>
-            <AssemblyName>Swarm.Core</AssemblyName>
+            <AssemblyName>{mutant.Project}</AssemblyName>
+            <AssemblyVersion>{_original.GetName().Version}</AssemblyVersion>
             <RunAnalyzers>false</RunAnalyzers>
             <NuGetAudit>false</NuGetAudit>
             <TreatWarningsAsErrors>false</TreatWarningsAsErrors>
             <OutDir>../bin/</OutDir>
           </PropertyGroup>
           <ItemGroup>
-            <InternalsVisibleTo Include="Swarm.Overlay" />
-            <InternalsVisibleTo Include="Swarm.Simulation" />
-            <InternalsVisibleTo Include="Swarm.Simulator" />
-            <Reference Include="Swarm.Model" HintPath="MODEL" />
+            <InternalsVisibleTo Include="{string.Join(';', Friends)}" />
+          </ItemGroup>
+          <ItemGroup Condition="!{mutant.IsInModel}">
+            <Reference Include="Swarm.Model" HintPath="{Path.Combine(AppContext.BaseDirectory, "Swarm.Model.dll")}" />
             <Using Include="Swarm.Model" />
           </ItemGroup>
         </Project>
         """;
 
-    private readonly string _folder = Path.Combine(root, "artifacts", "mutants", mutant.Name);
-
-    /// <summary>Whether a checker found it.</summary>
-    internal bool IsFound { get; private set; }
+    private IEnumerable<string> Friends =>
+        _original.GetCustomAttributes<InternalsVisibleToAttribute>().Select(friend => friend.AssemblyName);
 
     /// <summary>Runs the simulator against the built mutant.</summary>
     /// <returns>The result as a table row.</returns>
     internal async Task<string> FindAsync()
     {
-        if (!File.Exists(Path.Combine(_folder, "bin", "Swarm.Core.dll")))
+        if (!File.Exists(Path.Combine(_folder, "bin", Library)))
         {
             return $"| {mutant.Name} | {mutant.Command} | it does not build | - | - |";
         }
 
         string program = Path.Combine(_folder, "run");
         Copy(AppContext.BaseDirectory, program, "*");
-        File.Copy(Path.Combine(_folder, "bin", "Swarm.Core.dll"), Path.Combine(program, "Swarm.Core.dll"), true);
+        File.Copy(Path.Combine(_folder, "bin", Library), Path.Combine(program, Library), true);
         Stopwatch watch = Stopwatch.StartNew();
         (int code, string output) =
             await StartAsync(
@@ -61,7 +70,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
 
     private string Source => Path.Combine(_folder, "src");
 
-    /// <summary>Copies the core and changes it.</summary>
+    /// <summary>Copies the project and changes it.</summary>
     internal void Make()
     {
         if (Directory.Exists(_folder))
@@ -69,9 +78,8 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
             Directory.Delete(_folder, recursive: true);
         }
 
-        Copy(Path.Combine(root, "src", "Swarm.Core"), Source, "*.cs");
-        string model = Path.Combine(AppContext.BaseDirectory, "Swarm.Model.dll");
-        File.WriteAllText(Path.Combine(Source, "Mutant.csproj"), Project.Replace("MODEL", model));
+        Copy(Path.Combine(root, "src", mutant.Project), Source, "*.cs");
+        File.WriteAllText(Path.Combine(Source, "Mutant.csproj"), Project);
         foreach (string outer in (string[])["Build.props", "Build.targets", "Packages.props"])
         {
             File.WriteAllText(Path.Combine(Source, $"Directory.{outer}"), "<Project />");
@@ -79,7 +87,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
 
         foreach ((string file, string from, string to) in mutant.Edits)
         {
-            string path = Path.Combine(Source, file);
+            string path = Path.Combine(Source, mutant.PathOf(file));
             string text = File.ReadAllText(path);
             Swarm.Model.Invariant.That(
                 text.Split(from).Length == 2, $"mutant {mutant.Name}: {file} has its text once: {from}");

@@ -25,7 +25,7 @@ public sealed class MutantsApplyTests
         {
             foreach ((string file, string from, string to) in mutant.Edits)
             {
-                string path = $"src/Swarm.Core/{file}";
+                string path = $"src/{mutant.Project}/{mutant.PathOf(file)}";
                 int times = SourceTree.Repository.Files.Single(known => known.Path == path).Text.Split(from).Length - 1;
                 if (times != 1 || to.Length == 0)
                 {

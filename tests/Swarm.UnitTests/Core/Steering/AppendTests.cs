@@ -5,6 +5,7 @@ using Swarm.Core.Queries;
 using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Swarm.Simulation;
+using Swarm.Simulation.Losses;
 using Xunit;
 using static Swarm.Model.ActivityState;
 using static Swarm.UnitTests.Core.Steering.SteeringLog;
@@ -22,6 +23,8 @@ public sealed class AppendTests
     };
 
     private readonly SteeringLog _log = new();
+
+    public static TheoryData<string> Scenarios => [.. ProgramCommand.Cases];
 
     private CampaignRecord Campaign => _log.Builder.State.Ledger.Find(s_id)!;
 
@@ -41,6 +44,11 @@ public sealed class AppendTests
         Assert.True(simulator.World.Monitor.Steering!.Rounds > 0);
         Assert.NotEmpty(simulator.World.Runs.Starts!.Started);
     }
+
+    [Theory]
+    [MemberData(nameof(Scenarios))]
+    public void A_simulated_host_does_only_what_the_owner_has_signed(string name) =>
+        Assert.Null(Record.Exception(() => ProgramCommand.Run(name)));
 
     [Fact]
     public void Only_the_first_append_of_each_number_counts_and_none_may_be_left_out()
