@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Sdk;
 using Process = System.Diagnostics.Process;
 
@@ -9,6 +10,8 @@ internal sealed class SwarmSteps(ProgramDescription description) : IProgramSteps
     // The log keeps only smaller values.
     private const int LargeLength = 5000;
 
+    private static readonly TimeSpan s_computeTime = TimeSpan.FromMilliseconds(30);
+
     private readonly Campaign _campaign = new("growing")
     {
         Detached = new() { On = description.Tag is null ? null : $"tag:{description.Tag}" },
@@ -17,8 +20,8 @@ internal sealed class SwarmSteps(ProgramDescription description) : IProgramSteps
     private readonly string _notes =
         Path.Combine(description.Outside, $"{Guid.NewGuid():N}{ProgramDescription.NotesExtension}");
 
-    private readonly Dictionary<string, Future<string>> _futures = [];
-    private readonly Dictionary<string, Activity> _activities = [];
+    private readonly ConcurrentDictionary<string, Future<string>> _futures = [];
+    private readonly ConcurrentDictionary<string, Activity> _activities = [];
 
     public void Add(ProgramStep step)
     {
@@ -41,6 +44,14 @@ internal sealed class SwarmSteps(ProgramDescription description) : IProgramSteps
     public Task<IReadOnlyList<string>> ListAsync(string step) => _activities[step].Output["out"].ListAsync();
 
     public void Cancel(string step) => _activities[step].Cancel();
+
+    public void Compute()
+    {
+        for (long start = TimeProvider.System.GetTimestamp(); TimeProvider.System.GetElapsedTime(start) < s_computeTime;)
+        {
+            Thread.Yield();
+        }
+    }
 
     public string? CauseOf(Exception exception) => (exception as StepException)?.Activity;
 

@@ -11,6 +11,12 @@ internal sealed class GrowingProgram(IProgramSteps steps)
     {
         foreach (Move move in moves)
         {
+            // After it has awaited anything but a step, such as a file, a program goes on in a thread of the pool.
+            if (Next(move.Name).Roll("yield", 2) == 0)
+            {
+                await Task.Yield();
+            }
+
             string[] names = [.. Enumerable.Range(0, move.Count).Select(index => $"{move.Name}-{index}")];
             await (move.Kind switch
             {
@@ -148,6 +154,7 @@ internal sealed class GrowingProgram(IProgramSteps steps)
         Dictionary<string, ProgramStep> firsts = names.ToDictionary(name => $"{name}-next", name => Next(name));
         await Task.WhenAll(steps.Arrange(firsts.Keys).Select(async second =>
         {
+            steps.Compute();
             string value = await steps.ReadAsync(Add(firsts[second]));
             await SeeAsync(Add(firsts[second] with { Name = second, Argument = value[..ProgramStep.ValueLength] }));
         }));

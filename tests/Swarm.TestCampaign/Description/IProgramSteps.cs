@@ -12,6 +12,9 @@ internal interface IProgramSteps
 
     void Cancel(string step);
 
+    /// <summary>Keeps the program's thread busy for a moment, in which steps may end.</summary>
+    void Compute();
+
     /// <summary>The step whose failure an exception reports; null for any other exception.</summary>
     string? CauseOf(Exception exception);
 

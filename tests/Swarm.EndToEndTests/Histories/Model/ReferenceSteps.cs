@@ -49,6 +49,11 @@ internal sealed class ReferenceSteps(
 
     public void Cancel(string step) => _results[step] = _results[step] with { IsUnwanted = true };
 
+    public void Compute()
+    {
+        // No step of the reference can end meanwhile.
+    }
+
     public string? CauseOf(Exception exception)
     {
         string? cause = (exception as InvalidDataException)?.Message;
