@@ -37,6 +37,7 @@ public sealed partial class Campaign
         Id = id;
         File = file;
         UnhandledExceptionReporter.Install();
+        Steering.ProgramTurn.MarkCaller();
     }
 
     /// <summary>The campaign's name.</summary>

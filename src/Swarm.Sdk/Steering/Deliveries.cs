@@ -4,7 +4,10 @@ namespace Swarm.Sdk.Steering;
 /// Completes the program's tasks in the order of the log, one at a time, and each only while the program waits for it.
 /// A replay, in which all have ended at once, therefore shows the program what the first run did.
 /// </summary>
-/// <remarks>The program goes on inside a delivery, so its async methods do not run at the same time.</remarks>
+/// <remarks>
+/// The program goes on inside a delivery, so its async methods do not run at the same time. When it runs on another
+/// thread, as it does at its start, deliveries wait for the end of that <see cref="ProgramTurn"/>.
+/// </remarks>
 internal sealed class Deliveries : IDisposable
 {
     private const int StackBytes = 8 << 20;
@@ -26,6 +29,7 @@ internal sealed class Deliveries : IDisposable
     private readonly ITimer _rescue;
     private readonly Action<Exception> _onUnreadable;
     private readonly HashSet<Waiter> _open = [];
+    private readonly Dictionary<ProgramTurn, (long LastWait, long? BlockedSince)> _turns = [];
     private readonly SortedSet<Waiter> _due =
         new(Comparer<Waiter>.Create((one, other) => one.Order.CompareTo(other.Order)));
 
@@ -74,6 +78,11 @@ internal sealed class Deliveries : IDisposable
         lock (_gate)
         {
             _open.Add(waiter);
+            if (Thread.CurrentThread != _pump && ProgramTurn.Current is { } turn)
+            {
+                _turns[turn] = (_time.GetTimestamp(), null);
+            }
+
             if (_state == default)
             {
                 (_pump, _state) = (StartPump(), (false, false, _time.GetTimestamp()));
@@ -170,11 +179,13 @@ internal sealed class Deliveries : IDisposable
             _state = _pump == Thread.CurrentThread ? (false, false, _time.GetTimestamp()) : _state;
             while (_pump == Thread.CurrentThread)
             {
+                // First, because the program may begin further waits until its turn ends.
+                bool isHeld = IsProgramRunning();
                 Waiter? first = _due.Min is { } min && IsWanted(min) ? min : _due.FirstOrDefault(IsWanted);
                 seen = seen.Waiter == first ? seen : (first, _time.GetTimestamp());
                 bool isSettled = first == _due.Min || hasJustRun || _time.GetElapsedTime(seen.Since) > s_settleTime
                     || first?.WasAwaitedEarly == true;
-                if ((first is null ? FindPolled() : isSettled ? first : null) is { } next)
+                if (!isHeld && (first is null ? FindPolled() : isSettled ? first : null) is { } next)
                 {
                     _due.Remove(next);
                     _state = (true, false, _state.Since);
@@ -195,6 +206,27 @@ internal sealed class Deliveries : IDisposable
 
             return null;
         }
+    }
+
+    // A thread that stays blocked, or busy for long, may be waiting for a delivery.
+    private bool IsProgramRunning()
+    {
+        bool isRunning = false;
+        foreach ((ProgramTurn turn, (long lastWait, long? blockedSince)) in _turns.ToArray())
+        {
+            if (turn.IsOver || _time.GetElapsedTime(lastWait) > s_patience)
+            {
+                _turns.Remove(turn);
+                continue;
+            }
+
+            long? blocked =
+                turn.IsBlocked && Volatile.Read(ref _ownWaits) == 0 ? blockedSince ?? _time.GetTimestamp() : null;
+            _turns[turn] = (lastWait, blocked);
+            isRunning |= blocked is not { } since || _time.GetElapsedTime(since) <= s_settleTime;
+        }
+
+        return isRunning;
     }
 
     private static bool IsWanted(Waiter waiter) => waiter.Task.IsCompleted || TaskFacts.IsAwaited(waiter.Task);

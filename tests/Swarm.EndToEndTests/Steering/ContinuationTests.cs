@@ -57,6 +57,34 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
+    public async Task Async_methods_end_in_the_same_order_although_the_program_is_slow_to_start_them()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        const string Body = """
+            Console.WriteLine($"= {c.Step("blocking").Call(() => 1).GetAsync().Result}");
+            foreach (string thread in new[] { "main", "pool" })
+            {
+                var early = c.Step("early", thread).Call(() => "early");
+                var late = c.Step("late", thread).Call(_ => "late", early);
+                await Task.WhenAll(new[] { late, early }.Select(async future =>
+                {
+                    for (var watch = System.Diagnostics.Stopwatch.StartNew(); watch.ElapsedMilliseconds < 200;) { }
+                    Console.WriteLine($"= {await future}");
+                }));
+                await Task.Yield();
+            }
+            """;
+
+        CommandResult first = (await RunAsync(swarm.Home, Body)).AssertSuccess();
+        CommandResult again = (await RunAsync(swarm.Home, Body, "--id", IdOf(first))).AssertSuccess();
+
+        Assert.Equal(["= 1", "= early", "= late", "= early", "= late"], LinesOf(first));
+        Assert.Equal(LinesOf(first), LinesOf(again));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task After_an_interrupt_every_view_says_how_to_continue_and_another_path_is_stopped()
     {
         TestSwarm swarm = await solo.UseAsync();
