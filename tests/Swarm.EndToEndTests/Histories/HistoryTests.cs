@@ -20,6 +20,18 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
         return AssertAgreeAsync(cheap, [("seed 1", small)], maxTrials: 0, jobs: 1);
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public Task Growing_campaigns_agree_with_an_undisturbed_run()
+    {
+        const string OnLaptop = "branches:1:8,await-random:2:0,race:3:0,when-each:4:0,kill-program:5:0,catch:6:0,"
+            + "at-most-once:7:0,interrupt:8:0,await-list:9:0,hand-over:10:0,unseen-failure:11:0";
+        const string InSwarm =
+            "detached:1:0,await-file:2:0,kill-program:3:0,when-any:4:0,at-most-once:5:0,kill-host:6:0,unawaited:7:0";
+        return AssertAgreeAsync(
+            ProgramFeatures.All, [("laptop", PartsOf(OnLaptop)), ("swarm", PartsOf(InSwarm))], maxTrials: 0, jobs: 1);
+    }
+
     /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
@@ -32,12 +44,14 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
             Option("ONLY") is { } only ? [.. only.Split(',').Select(Features.Named)] : Features.All;
         HistoryGenerator generator = new(features, Option("OPEN_FAULTS") is not null);
         IEnumerable<(string, IReadOnlyList<Part>)> histories = Option("REPLAY") is { } parts
-            ? [("replay", [.. parts.Split(',').Select(Part.Parse)])]
+            ? [("replay", PartsOf(parts))]
             : Enumerable.Range(int.Parse(Option("FROM") ?? "1"), int.Parse(Option("SEEDS") ?? "3"))
                 .Select(seed => ($"seed {seed}", generator.Generate(seed)));
         return AssertAgreeAsync(
             features, histories, int.Parse(Option("SHRINK") ?? "0"), int.Parse(Option("JOBS") ?? "1"));
     }
+
+    private static IReadOnlyList<Part> PartsOf(string text) => [.. text.Split(',').Select(Part.Parse)];
 
     private async Task AssertAgreeAsync(
         IReadOnlyList<Feature> features, IEnumerable<(string, IReadOnlyList<Part>)> histories, int maxTrials, int jobs)
