@@ -39,6 +39,9 @@ public sealed class Simulator
 
         // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
         _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;
+
+        // The rounds of three programs alone keep one slow core busy for two minutes.
+        _graceMicros += options.IsSteered ? 120_000_000 : 0;
         _graceMicros += options.HasLeases ? Core.Primitives.LeaseRule.RestartMicros : 0;
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
