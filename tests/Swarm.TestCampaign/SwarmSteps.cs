@@ -47,7 +47,8 @@ internal sealed class SwarmSteps(ProgramDescription description) : IProgramSteps
 
     public void Compute()
     {
-        for (long start = TimeProvider.System.GetTimestamp(); TimeProvider.System.GetElapsedTime(start) < s_computeTime;)
+        long start = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(start) < s_computeTime)
         {
             Thread.Yield();
         }

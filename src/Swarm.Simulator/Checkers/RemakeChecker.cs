@@ -30,7 +30,8 @@ internal sealed class RemakeChecker
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
     {
         string? wrong = entry.Event is LogEntry.CampaignRetried retried
-            ? CheckRetry(IsFenced(entry.Author, retried) ? retried with { Lost = [] } : retried, events, queries) : null;
+            ? CheckRetry(IsFenced(entry.Author, retried) ? retried with { Lost = [] } : retried, events, queries)
+            : null;
         events.ForEach(Follow);
         if (entry.Event is LogEntry.CampaignDeleted or LogEntry.RetentionDue or LogEntry.HostingReleased)
         {

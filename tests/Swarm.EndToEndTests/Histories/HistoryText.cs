@@ -19,7 +19,8 @@ internal static class HistoryText
                 .. round.Files.Select(file => $"{file.Key}: {Printable.Of(file.Value.ReplaceLineEndings(" "), 200)}")
                     .Order(),
                 .. round.HarmsDuring.Select(harm =>
-                    $"{harm.Value}{(Round.IsOfProgram(harm.Value) ? "" : $" agent {Round.Victim}")} when {harm.Key} first runs"),
+                    $"{harm.Value}{(Round.IsOfProgram(harm.Value) ? "" : $" agent {Round.Victim}")} "
+                    + $"when {harm.Key} first runs"),
                 $"tool version {round.ToolVersion}, {(round.IsBroken ? "not repaired" : "repaired")}",
             ];
             yield return $"round {index + 1}: "

@@ -90,7 +90,8 @@ public sealed class ProgramCommand
         TimeLimit = TimeSpan.FromHours(2),
     };
 
-    private static Dictionary<string, string> Secret(string name) => new() { [EnvironmentOptions.Secrets] = $"KEY={name}" };
+    private static Dictionary<string, string> Secret(string name) =>
+        new() { [EnvironmentOptions.Secrets] = $"KEY={name}" };
 
     private static CampaignGraph Template()
     {

@@ -5,7 +5,7 @@ namespace Swarm.TestCampaign;
 
 /// <summary>A step of a <see cref="GrowingProgram"/>. Its value is a hash of its name, argument and input.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="IsFunction">Whether it is a function. Otherwise it is a command that writes its value to a file.</param>
+/// <param name="IsFunction">Whether it is a function. Otherwise a command writes its value to a file.</param>
 /// <param name="Argument">A hash of all that the program has seen.</param>
 internal sealed record ProgramStep(string Name, bool IsFunction, string Argument)
 {

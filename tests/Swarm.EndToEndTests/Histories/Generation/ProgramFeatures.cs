@@ -52,7 +52,7 @@ internal static class ProgramFeatures
 
         // The program does not wait for the steps of these moves.
         if (round.Moves is not [.., { Kind: not (MoveKind.Race or MoveKind.Unawaited or MoveKind.UnseenFailure) } move]
-            || round.HarmsDuring.Keys.Any(held => held.StartsWith($"{move.Name}-", StringComparison.Ordinal))
+            || round.HarmsIn(move).Any()
             || (harm is Harm.Interrupt or Harm.HandOver && !hasCommand))
         {
             return false;

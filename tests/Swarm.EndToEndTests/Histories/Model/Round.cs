@@ -76,5 +76,8 @@ internal sealed record Round
 
     internal bool HarmsAgents => !HarmsBefore.IsEmpty || !HarmsDuring.Values.All(IsOfProgram);
 
+    internal IEnumerable<KeyValuePair<string, Harm>> HarmsIn(Move move) =>
+        HarmsDuring.Where(harm => harm.Key.StartsWith($"{move.Name}-", StringComparison.Ordinal));
+
     internal static bool IsOfProgram(Harm harm) => harm is Harm.KillProgram or Harm.Interrupt or Harm.HandOver;
 }

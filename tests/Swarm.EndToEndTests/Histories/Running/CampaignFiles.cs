@@ -47,8 +47,8 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
     internal (string[] Arguments, KeyValuePair<string, string?>[] Variables) WriteGrowing(Round round)
     {
         Directory.CreateDirectory(home.File("campaign"));
-        string[] arguments =
-            ["--growing", new ProgramDescription(round.Moves, Outside, round.HarmsAgents ? Round.Victim : null).ToJson()];
+        ProgramDescription description = new(round.Moves, Outside, round.HarmsAgents ? Round.Victim : null);
+        string[] arguments = ["--growing", description.ToJson()];
         return (arguments, WriteStandIn(arguments));
     }
 

@@ -24,7 +24,8 @@ internal sealed class ProgramChecks(
                 .DistinctBy(words => words[0]).ToDictionary(words => words[0], words => words[1]),
             _changes.Where(WasInterrupted).Select(step => step.Key).ToHashSet());
         await new GrowingProgram(reference).RunAsync(moves);
-        return [.. CheckNotes(reference.Notes), .. CheckEnd(reference, command), .. reference.Results.Values.SelectMany(Check)];
+        return CheckNotes(reference.Notes).Concat(CheckEnd(reference, command))
+            .Concat(reference.Results.Values.SelectMany(Check));
     }
 
     private bool WasInterrupted(IEnumerable<CampaignEvent> changes) =>

@@ -1,4 +1,3 @@
-using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.TestCampaign;
 
@@ -23,8 +22,7 @@ internal sealed class ProgramRun(TestSwarm swarm, HistoryAgents agents, Campaign
     internal async Task<IEnumerable<Mismatch>> CompareAsync()
     {
         await StartAsync();
-        foreach ((string held, Harm harm) in round.HarmsDuring
-            .OrderBy(one => round.Moves.FindIndex(move => one.Key.StartsWith($"{move.Name}-", StringComparison.Ordinal))))
+        foreach ((string held, Harm harm) in round.Moves.SelectMany(round.HarmsIn))
         {
             string path = Path.Combine(files.Outside, held);
             await WaitAsync(() => File.Exists($"{path}.reached") || Command.HasExited, $"{held} runs");
