@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Swarm.Sdk.Steering;
 
 namespace Swarm.Sdk;
@@ -7,6 +8,9 @@ public sealed partial class Campaign
 {
     private int _sent;
     private OpenCampaign? _open;
+
+    // Its first steps are frozen then, so a second try would open another campaign with only the later ones.
+    private ExceptionDispatchInfo? _failedOpening;
 
     /// <summary>
     /// Applies if its program awaits steps and is handed to the swarm, by <c>--detach</c> or a trigger. Set it before
@@ -49,13 +53,12 @@ public sealed partial class Campaign
 
         lock (Gate)
         {
+            _failedOpening?.Throw();
             if (_open is null && LatestRun is null)
             {
                 Functions.Graph.NestedSteps.RefuseInFunctionHost();
                 IsOpening = true;
-#pragma warning disable VSTHRD002 // The program must not change the steps meanwhile.
-                _open = new(this, Opening.OfAsync(this, Client).GetAwaiter().GetResult());
-#pragma warning restore VSTHRD002
+                _open = Open();
                 LatestRun = _open.Run;
             }
 
@@ -64,6 +67,23 @@ public sealed partial class Campaign
     }
 
     internal void MarkSent() => _sent = _activities.Count;
+
+    private OpenCampaign? ToClose() => HostedProgram.IsRunning || IsOpening ? OpenFor(Name) : null;
+
+    private OpenCampaign Open()
+    {
+        try
+        {
+#pragma warning disable VSTHRD002 // The program must not change the steps meanwhile.
+            return new(this, Opening.OfAsync(this, Client).GetAwaiter().GetResult());
+#pragma warning restore VSTHRD002
+        }
+        catch (Exception failure)
+        {
+            _failedOpening = ExceptionDispatchInfo.Capture(failure);
+            throw;
+        }
+    }
 
     private static async Task<CampaignRun> CloseAsync(OpenCampaign open, CancellationToken cancellationToken)
     {

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
-using Swarm.Sdk.Steering;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk;
@@ -241,7 +240,7 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
-        if ((HostedProgram.IsRunning ? OpenFor(Name) : _open) is { } open)
+        if (ToClose() is { } open)
         {
             return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
         }
@@ -276,7 +275,7 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
-        if ((HostedProgram.IsRunning ? OpenFor(Name) : _open) is { } open)
+        if (ToClose() is { } open)
         {
             return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
         }

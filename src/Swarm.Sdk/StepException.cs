@@ -12,6 +12,10 @@ public class StepException : SwarmException
     /// <summary>The exit code of that activity's program; null if it has none.</summary>
     public int? ExitCode { get; }
 
+    /// <summary>The one that an exception is, or wraps; null for none.</summary>
+    internal static StepException? In(Exception? thrown) =>
+        thrown is null or StepException ? (StepException?)thrown : In(thrown.InnerException);
+
     /// <param name="awaited">The name of the awaited activity.</param>
     /// <param name="cause">The end of that activity, or of the one for which it was skipped.</param>
     /// <param name="isOfFunction">Whether to make a <see cref="FunctionException"/>.</param>

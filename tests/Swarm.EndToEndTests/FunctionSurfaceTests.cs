@@ -90,7 +90,8 @@ public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper outpu
             ],
             await ShowAsync("fit"));
 
-        // A comment moves the lines, and runs nothing again.
+        // A comment moves the lines, and runs nothing again. A file that a function names would, if it had appeared.
+        File.Delete(swarm.Home.File("seen"));
         swarm.Home.File("c.cs", $"// A comment.\n{File.ReadAllText(file)}");
         CommandResult resumed = await swarm.Home.RunAsync("campaign", "run", "c.cs", "--resume", "-o", "json");
 

@@ -56,7 +56,7 @@ internal static class ProgramRule
             ?? ResumeCommand.ToContinue("", scope.Trace.Id);
         return new Finding(Absent, Severity.Warning, "The campaign's program is not running")
         {
-            Evidence = "it was interrupted, or has been silent for three minutes",
+            Evidence = "it was interrupted, or has been silent for a minute",
             Details = ["The steps so far still run, but the campaign gets no further ones and cannot end."],
             Micros = scope.Now,
             NextSteps =

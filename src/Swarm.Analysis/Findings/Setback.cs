@@ -70,6 +70,12 @@ internal sealed class Setback
         CauseTable causes = new();
         foreach (TracedActivity activity in trace.Activities.Where(one => !one.IsExcused))
         {
+            // The program has given the reason itself.
+            if (activity is { Name: ProgramActivity.Name, State: ActivityState.Failed } && trace.ProgramFailure != "")
+            {
+                continue;
+            }
+
             bool hasFailed = activity.State == ActivityState.Failed;
             for (int i = 0; i < activity.Attempts.Count; i++)
             {

@@ -74,9 +74,12 @@ internal static class CampaignReports
             .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)])
             .Field("unlistedWarnings", "more warnings", Cell.Of(report.UnlistedWarnings));
 
+    internal static string StateText(ActivityState state, ProgramState program) =>
+        program == ProgramState.Absent ? "Program absent" : $"{state}";
+
     private static Cell StateOf(CampaignSummary campaign)
     {
-        string state = campaign.Program == ProgramState.Absent ? "Program absent" : $"{campaign.State}";
+        string state = StateText(campaign.State, campaign.Program);
         return Cell.Of(campaign.State) with { Text = campaign.IsPinned ? $"{state} (pinned)" : state };
     }
 

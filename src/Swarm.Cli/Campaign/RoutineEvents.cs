@@ -7,6 +7,7 @@ namespace Swarm.Cli.Campaign;
 internal sealed class RoutineEvents
 {
     private readonly HashSet<string> _running = new(StringComparer.Ordinal);
+    private string _warning = "";
 
     /// <summary>Takes the next event, and returns whether it is one of them.</summary>
     internal bool Has(CampaignEvent change)
@@ -22,7 +23,10 @@ internal sealed class RoutineEvents
             return false;
         }
 
-        return !_running.Remove(activity) && change is { Message: "", Attempt: <= 1 }
+        // The summary lists all calls that have a warning.
+        bool isNews = change.Message != "" && (change.State != ActivityState.Completed || change.Message != _warning);
+        _warning = isNews && change.State == ActivityState.Completed ? change.Message : _warning;
+        return !_running.Remove(activity) && !isNews && change.Attempt <= 1
             && (change.State == ActivityState.Completed || !change.State.IsFinal());
     }
 }

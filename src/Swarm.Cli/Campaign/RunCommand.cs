@@ -221,6 +221,7 @@ internal static class RunCommand
         if (unfinished.HasOpen && !options.IsDetached)
         {
             code = ProgramExitReporter.WithOpenCampaign(program.ExitCode, options.File, context);
+            unfinished.WasRefused = code == ExitCode.Usage;
 
             // Ctrl-C also reaches the program, which may have exited before this command has noticed it.
             await unfinished.LeaveAsync(options.CancelOnExit && code == ExitCode.Interrupted);

@@ -26,6 +26,9 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
     /// <summary>The campaign being submitted, whose acceptance is not yet known.</summary>
     internal string? Submitting { get; set; }
 
+    /// <summary>Whether the program has ended with a refusal, which it would get again.</summary>
+    internal bool WasRefused { get; set; }
+
     /// <summary>The message for an interrupt when no campaign is running.</summary>
     internal string IdleMessage { get; set; } = "Interrupted; nothing was dispatched.";
 
@@ -84,14 +87,16 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
     private string Describe(string id, ProgramWatch.Standing standing)
     {
         string command = ResumeCommand.ToContinue(LaunchRequests.CommandLineOf(context.Pipeline), _first!);
+        string resume = ResumeCommand.Of(LaunchRequests.CommandLineOf(context.Pipeline), id, true, context.AgentFlag);
         return standing switch
         {
             ProgramWatch.Standing.Closed => Interrupted(id),
             ProgramWatch.Standing.Taken => $"Campaign {id} stays open, and was last with another run of its program."
                 + $"{NextSteps(id)}\n  take it over{ResumeCommand.NoteOn(command)}: {command}",
             _ => $"Campaign {id} stays open without its program; the steps so far still run."
-                + $"\n  continue it{ResumeCommand.NoteOn(command)}: {command}"
-                + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}",
+                + (WasRefused ? "" : $"\n  continue it{ResumeCommand.NoteOn(command)}: {command}")
+                + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}"
+                + (WasRefused ? $"\n  after that and a fix{ResumeCommand.NoteOn(resume)}: {resume}" : ""),
         };
     }
 

@@ -25,6 +25,9 @@ internal static partial class ProgramHost
     private const int StandardOutput = 1;
     private const int StandardError = 2;
 
+    // A timer stops when it is collected.
+    private static ITimer? s_commandCheck;
+
     /// <summary>Calls the entry point and returns the exit code. Exceptions stay unhandled.</summary>
     [StackTraceHidden]
     internal static int Run(string verb, string assembly, string source, string[] arguments)
@@ -35,6 +38,7 @@ internal static partial class ProgramHost
             _ = Duplicate(StandardOutput, StandardError, flags: 0);
         }
 
+        EndWithCommand();
         bool plans = Environment.GetEnvironmentVariable(CampaignNotice.ModeVariable) == CampaignNotice.PlanMode;
         StartupProfile.StartUntilExit(plans ? "program-plan" : "program-run");
 
@@ -81,6 +85,25 @@ internal static partial class ProgramHost
 
         return Environment.ExitCode;
     }
+
+    // Otherwise a program whose command was killed would go on adding steps, unseen.
+    private static void EndWithCommand()
+    {
+        (int command, TimeSpan interval) = (ParentId(), TimeSpan.FromSeconds(1));
+        s_commandCheck ??= TimeProvider.System.CreateTimer(_ => Check(), null, interval, interval);
+
+        void Check()
+        {
+            if (ParentId() != command)
+            {
+                using Process self = Process.GetCurrentProcess();
+                self.Kill();
+            }
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "getppid")]
+    private static partial int ParentId();
 
     [LibraryImport("libc", EntryPoint = "dup3")]
     private static partial int Duplicate(int from, int to, int flags);

@@ -23,7 +23,7 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
     internal void WriteText(Terminal terminal)
     {
         terminal.Append($"Campaign '{Printable.Of(trace.Name)}' ({trace.Id}): ", Tone.Plain);
-        terminal.WriteLine(trace.State.ToString(), Cell.ToneOf(trace.State));
+        terminal.WriteLine(Campaign.CampaignReports.StateText(trace.State, trace.Program), Cell.ToneOf(trace.State));
         terminal.WriteWrapped(analysis.Summary, Tone.Plain);
         foreach (Finding finding in analysis.Findings)
         {

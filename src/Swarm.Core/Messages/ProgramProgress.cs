@@ -9,8 +9,8 @@ namespace Swarm.Core.Messages;
 public readonly record struct ProgramProgress(
     ProgramState State, int Appends, long Writer, long HeardMicros, bool IsInSwarm)
 {
-    // A program appends at least once a minute.
-    private const long MaxSilenceMicros = 180_000_000;
+    // A program appends at least every 20 s.
+    private const long MaxSilenceMicros = 60_000_000;
 
     /// <summary>Whether the campaign takes appends.</summary>
     public bool IsOpen => State is ProgramState.Running or ProgramState.Absent;

@@ -25,13 +25,25 @@ internal static class UnhandledExceptionReporter
 
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs args)
     {
-        Steering.ProgramExit.CloseAll(args.ExceptionObject as Exception);
-        if (Environment.GetEnvironmentVariable(DebugVariable) != "1" && CauseOf(args.ExceptionObject) is { } error)
+        SwarmException? obstacle = Steering.ProgramExit.CloseAll(args.ExceptionObject as Exception);
+        if (Environment.GetEnvironmentVariable(DebugVariable) == "1")
         {
-            Console.Error.WriteLine(error.Message);
-            Environment.Exit(ExitCode.Of(error));
+            return;
+        }
+
+        // The runtime would abort, and an activity that ends by a signal looks like a fault of its host.
+        SwarmException? error = CauseOf(args.ExceptionObject);
+        if ((obstacle ?? error) is not null || Steering.HostedProgram.IsRunning)
+        {
+            string?[] lines = [error?.Message ?? $"{args.ExceptionObject}", obstacle?.Message ?? RemedyFor(error)];
+            Array.ForEach([.. lines.OfType<string>().Distinct()], Console.Error.WriteLine);
+            Environment.Exit((obstacle ?? error) is { } known ? ExitCode.Of(known) : ExitCode.Failed);
         }
     }
+
+    private static string? RemedyFor(SwarmException? error) => error is FunctionException { TypeName.Length: > 0 }
+        ? "To go on without its value, catch FunctionException; the function's own exception is its InnerException."
+        : null;
 
     private static SwarmException? CauseOf(object exception)
     {

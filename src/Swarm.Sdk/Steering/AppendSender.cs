@@ -4,12 +4,12 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Sdk.Steering;
 
 /// <summary>
-/// Sends what the program adds, one append at a time. What comes during one joins the next. After a minute without any,
+/// Sends what the program adds, one append at a time. What comes during one joins the next. After 20 s without any,
 /// an empty append shows that the program is alive.
 /// </summary>
 internal sealed class AppendSender
 {
-    private static readonly TimeSpan s_heartbeat = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_heartbeat = TimeSpan.FromSeconds(20);
 
     private readonly Lock _lock = new();
     private readonly ProgramClient _client;

@@ -29,6 +29,9 @@ internal sealed class Deliveries : IDisposable
     private readonly ITimer _rescue;
     private readonly Action<Exception> _onUnreadable;
     private readonly HashSet<Waiter> _open = [];
+
+    // The open ones that have their place already.
+    private readonly SortedDictionary<(long Place, long Wait), Waiter> _placed = [];
     private readonly Dictionary<ProgramTurn, (long LastWait, long? BlockedSince)> _turns = [];
     private readonly SortedSet<Waiter> _due =
         new(Comparer<Waiter>.Create((one, other) => one.Order.CompareTo(other.Order)));
@@ -78,6 +81,11 @@ internal sealed class Deliveries : IDisposable
         lock (_gate)
         {
             _open.Add(waiter);
+            if (waiter.Place is { } place)
+            {
+                _placed.Add((place, waiter.Order.Wait), waiter);
+            }
+
             if (Thread.CurrentThread != _pump && ProgramTurn.Current is { } turn)
             {
                 _turns[turn] = (_time.GetTimestamp(), null);
@@ -98,6 +106,7 @@ internal sealed class Deliveries : IDisposable
         {
             if (_open.Remove(waiter))
             {
+                _placed.Remove((waiter.Place ?? 0, waiter.Order.Wait));
                 waiter.WasAwaitedEarly = IsWanted(waiter);
                 _due.Add(waiter);
                 Monitor.PulseAll(_gate);
@@ -185,7 +194,8 @@ internal sealed class Deliveries : IDisposable
                 seen = seen.Waiter == first ? seen : (first, _time.GetTimestamp());
                 bool isSettled = first == _due.Min || hasJustRun || _time.GetElapsedTime(seen.Since) > s_settleTime
                     || first?.WasAwaitedEarly == true;
-                if (!isHeld && (first is null ? FindPolled() : isSettled ? first : null) is { } next)
+                if (!isHeld && (first is null ? FindPolled() : isSettled ? first : null) is { } next
+                    && !IsBehindOpenWait(next))
                 {
                     _due.Remove(next);
                     _state = (true, false, _state.Since);
@@ -229,10 +239,15 @@ internal sealed class Deliveries : IDisposable
         return isRunning;
     }
 
+    private bool IsBehindOpenWait(Waiter due) => _placed.Count > 0
+        && _placed.TakeWhile(open => open.Key.CompareTo(due.Order) < 0).Any(open => IsAwaited(open.Value));
+
+    private static bool IsAwaited(Waiter waiter) => !waiter.Task.IsCompleted && TaskFacts.IsAwaited(waiter.Task);
+
     private static bool IsWanted(Waiter waiter) => waiter.Task.IsCompleted || TaskFacts.IsAwaited(waiter.Task);
 
     private Waiter? FindPolled() => _due.Count > 0 && _time.GetElapsedTime(_state.Since) > s_patience
-        && !_open.Any(waiter => !waiter.Task.IsCompleted && TaskFacts.IsAwaited(waiter.Task)) ? _due.Min : null;
+        && !_open.Any(IsAwaited) ? _due.Min : null;
 
     // A program that reads the Result of a task inside a delivery would wait for ever.
     private void ReplaceBlockedPump()

@@ -37,7 +37,7 @@ internal sealed class OpenCampaign
         _warned.UnionWith(Run.Warnings);
         _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
         _deliveries = new(time, Stop);
-        Ends = new(_deliveries, () => _draft.Graph!);
+        Ends = new(_deliveries, () => _draft.Graph!, new(opening.EarlierEnds, () => _draft.Graph!, Warn));
         Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
         _sending = StopOnFailureAsync(_sender?.RunAsync(default) ?? Task.CompletedTask);
         Background = Task.WhenAll(StopOnFailureAsync(FollowAsync()), StopOnFailureAsync(WatchReplayAsync(time)));
@@ -114,6 +114,11 @@ internal sealed class OpenCampaign
             {
                 SendNewSteps();
                 Array.ForEach([.. _draft.UnusedOptions()], Warn);
+                if (Ends.FindIgnored() is { } ignored)
+                {
+                    Warn($"the program has not looked at the exception of '{Printable.Of(ignored.Activity, 60)}', so "
+                        + "the campaign fails; to handle a failure, catch it or read its task's Exception");
+                }
             }
 
             Guard(() => _ = _replay.IsComplete ? 0 : throw _replay.Divergence());

@@ -17,6 +17,9 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
     /// <summary>The first steps if they were not submitted, because the campaign exists; else null.</summary>
     internal FrozenCampaign? Repeated { get; private init; }
 
+    /// <inheritdoc cref="RecordedProgram.EarlierEnds"/>
+    internal IReadOnlyList<long> EarlierEnds { get; private init; } = [];
+
     /// <exception cref="SwarmException">The steps are invalid, or the campaign cannot be continued.</exception>
     internal static async Task<Opening> OfAsync(Campaign campaign, SwarmClient? given)
     {
@@ -58,10 +61,14 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
             await CampaignNotice.AnnounceAsync(frozen, warnings, default).ConfigureAwait(false);
         }
 
+        ProgramClient program = new(client, id);
+        RecordedProgram? known = recorded ?? (frozen.Graph.Settings.ResumeFrom is null ? null
+            : await program.PersistAsync(token => program.ReadAsync(false, token), default).ConfigureAwait(false));
         return new(new(client, id, ownsClient: given is null) { Warnings = warnings }, draft, new(id, recorded), last)
         {
             IsOpen = recorded?.State != ProgramState.Completed,
             Repeated = recorded is null ? null : frozen,
+            EarlierEnds = known?.EarlierEnds ?? [],
         };
     }
 

@@ -17,7 +17,7 @@ internal static class ProgramExit
             if (!s_isInstalled)
             {
                 s_isInstalled = true;
-                AppDomain.CurrentDomain.ProcessExit += (_, _) => CloseAll(null);
+                AppDomain.CurrentDomain.ProcessExit += (_, _) => _ = CloseAll(null);
             }
         }
     }
@@ -31,7 +31,8 @@ internal static class ProgramExit
     }
 
     /// <param name="fatal">The exception that ends the process; null if it exits.</param>
-    internal static void CloseAll(Exception? fatal)
+    /// <returns>Why a campaign stays open although the program has failed; null if none does.</returns>
+    internal static SwarmException? CloseAll(Exception? fatal)
     {
         OpenCampaign[] open;
         lock (s_open)
@@ -43,9 +44,10 @@ internal static class ProgramExit
         // Such a failure is the host's, and says nothing about the program's path.
         if (fatal?.GetBaseException() is OutOfMemoryException or OperationCanceledException)
         {
-            return;
+            return null;
         }
 
+        SwarmException? obstacle = null;
         string? failure = fatal is SwarmException ? fatal.Message
             : fatal is not null ? $"{fatal.GetType()}: {fatal.Message}"
             : Environment.ExitCode == ExitCode.Done ? null : $"it exited with {Environment.ExitCode}";
@@ -62,10 +64,12 @@ internal static class ProgramExit
                 Console.Error.WriteLine(unclosed.Message);
                 Environment.ExitCode = ExitCode.Of(unclosed);
             }
-            catch (SwarmException)
+            catch (SwarmException unclosed)
             {
-                // The program's own failure is reported, and the campaign shows that its program is gone.
+                obstacle ??= unclosed;
             }
         }
+
+        return obstacle;
     }
 }

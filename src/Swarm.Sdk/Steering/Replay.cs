@@ -90,5 +90,6 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
         ErrorCode.CampaignConflict,
         $"The program cannot continue campaign {id}, because it takes another path: {difference}. Nothing new has "
         + "run. It must not decide by the clock, by an unseeded Random or by a file that changes; get those from a "
-        + $"step. After an edit, cancel the campaign and run the file with --resume {id}.");
+        + $"step, and a timeout from .Within(…). After an edit, cancel the campaign and run the file with "
+        + $"--resume {id}.");
 }

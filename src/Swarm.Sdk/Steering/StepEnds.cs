@@ -5,7 +5,8 @@ namespace Swarm.Sdk.Steering;
 /// </summary>
 /// <param name="deliveries">Takes the decided waits.</param>
 /// <param name="graph">The steps that the program has added so far.</param>
-internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
+/// <param name="resumed">Knows the campaigns that are resumed.</param>
+internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph, ResumedWork resumed)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (CampaignEvent End, CampaignEvent Cause)> _ends = new(StringComparer.Ordinal);
@@ -35,12 +36,23 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
         lock (_lock)
         {
             Waiter[] seen = [.. _failed.Where(waiter => TaskFacts.IsObserved(waiter.Task))];
-            string? cause = (fatal?.GetBaseException() as StepException)?.Activity;
+            string? cause = StepException.In(fatal)?.Activity;
             return
             [
                 .. seen.Where(waiter => ((StepException)waiter.Failure!).Activity != cause)
                     .SelectMany(waiter => waiter.Activities).Distinct(),
             ];
+        }
+    }
+
+    /// <summary>The first failure that the program has been given, but has not looked at; null for none.</summary>
+    internal StepException? FindIgnored()
+    {
+        lock (_lock)
+        {
+            HashSet<string> seen = [.. Handled(null)];
+            return _failed.Where(waiter => waiter.Task.IsFaulted && !waiter.Activities.Any(seen.Contains))
+                .Select(waiter => (StepException)waiter.Failure!).FirstOrDefault(one => one.Code != ErrorCode.Canceled);
         }
     }
 
@@ -60,8 +72,8 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
     {
         lock (_lock)
         {
+            (waiter.Place, waiter.Order) = (resumed.PlaceOf(waiter.Activities), (0, ++_waits));
             deliveries.Add(waiter);
-            waiter.Order = (0, ++_waits);
             foreach ((CampaignEvent end, _) in waiter.Activities.Where(_ends.ContainsKey).Select(name => _ends[name])
                 .OrderBy(one => one.End.Number))
             {
@@ -93,6 +105,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
             }
 
             _lastCause = change.State is ActivityState.Failed or ActivityState.Canceled ? change : _lastCause;
+            resumed.OnEnded(change);
             if (_ends.TryAdd(name, (change, _lastCause ?? change)) && _waiting.Remove(name, out List<Waiter>? waiters))
             {
                 waiters.ForEach(waiter => Count(waiter, change));
@@ -128,12 +141,13 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph)
 
     private void Count(Waiter waiter, CampaignEvent end)
     {
+        resumed.OnAwaited(end);
         if (waiter.Open == 0 || (--waiter.Open > 0 && end.State == ActivityState.Completed))
         {
             return;
         }
 
-        (waiter.Open, waiter.Order) = (0, (end.Number, waiter.Order.Wait));
+        (waiter.Open, waiter.Order) = (0, (waiter.Place ?? end.Number, waiter.Order.Wait));
         if (end.State != ActivityState.Completed)
         {
             CampaignEvent cause = CauseOf(end);

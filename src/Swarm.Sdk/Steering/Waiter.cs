@@ -15,7 +15,10 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>How many of them have not ended.</summary>
     internal int Open { get; set; } = activities.Count;
 
-    /// <summary>The number of the event that decides it, and then its position among the waits.</summary>
+    /// <summary>Its place in a campaign that is resumed, which is negative; null if it has none.</summary>
+    internal long? Place { get; set; }
+
+    /// <summary>Its place or the number of the event that decides it, and then its position among the waits.</summary>
     internal (long Event, long Wait) Order { get; set; }
 
     /// <summary>Whether the program was waiting for it already when it was decided.</summary>

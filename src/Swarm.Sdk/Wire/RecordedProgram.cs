@@ -26,4 +26,7 @@ internal sealed class RecordedProgram(V1.ProgramPage whole)
     internal IEnumerable<(string Name, long Declaration)> Steps => whole.Steps.Zip(whole.Declarations);
 
     internal IEnumerable<CarriedFile> Files => whole.Files.Select(ModelCodec.Decode);
+
+    /// <summary>The declarations of the steps that had ended in the campaigns that it resumes, in that order.</summary>
+    internal IReadOnlyList<long> EarlierEnds => whole.EarlierEnds;
 }

@@ -11,7 +11,12 @@ namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>Handles the requests of the program of an open campaign (docs/design/steering.md).</summary>
 internal sealed class ProgramRequestHandler(
-    LocalAgentInfo facts, ICoreReader reader, SubmissionHandler submissions, SettingCheck settings, ReadBarrier barrier)
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    SubmissionHandler submissions,
+    SettingCheck settings,
+    ReadBarrier barrier,
+    CampaignWatch watch)
 {
     private const int PageSize = 4096;
 
@@ -66,7 +71,7 @@ internal sealed class ProgramRequestHandler(
     internal async IAsyncEnumerable<V1.ProgramPage> ReadAsync(
         V1.ProgramRequest request, CampaignOwner caller, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (CampaignGraph graph, CampaignHeader header) = await reader.QueryAsync(
+        (CampaignGraph graph, CampaignHeader header, (CampaignGraph, long)[] resumed) = await reader.QueryAsync(
             (core, _) =>
             {
                 // A new id may be the beginning of another, or a name.
@@ -75,7 +80,7 @@ internal sealed class ProgramRequestHandler(
                         ? CampaignSelector.Campaign(core.Queries, id.Text)
                         : throw new SwarmException(ErrorCode.UnknownCampaign, "there is no campaign with this id");
                 CampaignAccess.Require(caller, found, "continue it");
-                return (found.Graph, found.Header);
+                return (found.Graph, found.Header, EarlierEnds.ResumedBy(core.Queries, found));
             },
             cancellationToken);
         yield return new V1.ProgramPage
@@ -104,6 +109,11 @@ internal sealed class ProgramRequestHandler(
         foreach (CarriedFile[] files in graph.Files.Chunk(PageSize / 8))
         {
             yield return new V1.ProgramPage { Files = { files.Select(ActivityWriter.Write) } };
+        }
+
+        foreach (long[] ends in EarlierEnds.In(resumed, watch).Chunk(PageSize))
+        {
+            yield return new V1.ProgramPage { EarlierEnds = { ends } };
         }
     }
 

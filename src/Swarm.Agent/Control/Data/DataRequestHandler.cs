@@ -154,6 +154,14 @@ internal sealed class DataRequestHandler(
         reply.Locations.AddRange(files.DistinctBy(file => file.Digest)
             .SelectMany(file => holders[file.Digest].Select(holder => Location(holder, file.Digest, file.SizeBytes))));
 
+        // Every member can give a value that is in the log, so its producer has not lost it.
+        if (activity is { Agent: { } maker, Outputs.Content: not null }
+            && await reader.QueryAsync((core, _) => core.Queries.View.Find(maker) is not null, cancellationToken))
+        {
+            reply.Locations.AddRange(files.Where(file => !holders[file.Digest].Contains(maker))
+                .Select(file => Location(maker, file.Digest, file.SizeBytes)));
+        }
+
         // A site that does not answer is believed, unless it was free to delete its copy.
         OutputFile[] away = [.. files.DistinctBy(file => file.Digest).Where(file => !holders.Contains(file.Digest))];
         if (away.Length > 0 && activity is { Agent: { IsSite: true } site, Outputs: { } made }

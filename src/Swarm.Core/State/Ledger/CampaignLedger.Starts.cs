@@ -69,7 +69,11 @@ internal sealed partial class CampaignLedger
 
     private void FailInsteadOfStart(CampaignRecord campaign, int index, ChangeReason cause, ApplyResult applied)
     {
-        string remedy = $"; it starts at most once, unless you run 'swarm campaign retry {campaign.Graph.Id} @{index}'";
+        // A program never sees the result of a retry.
+        string remedy = "; it starts at most once, unless you run " + (campaign.Program is null
+            ? $"'swarm campaign retry {campaign.Graph.Id} @{index}'"
+            : $"the file with --resume {campaign.Graph.Id} --rerun "
+                + Printable.Of(campaign.Graph.Activities[index].Name));
         ChangeReason reason = new(ErrorCode.AlreadyStarted, FailureMessage.AfterCause(cause.Message, remedy))
         {
             Facts = cause.Facts with { LastCode = cause.Code, IsRead = false },

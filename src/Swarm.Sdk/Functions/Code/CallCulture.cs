@@ -78,8 +78,9 @@ internal static class CallCulture
             or nameof(StringComparison))
         && (method.DeclaringType == typeof(string) ? method.Name is nameof(string.Compare) or nameof(string.CompareTo)
             : method.DeclaringType == typeof(StringComparer) ? method.Name.Contains("Culture", StringComparison.Ordinal)
-            : method.IsConstructor ? method.DeclaringType is { Name: "SortedSet`1" or "SortedDictionary`2"
-                or "SortedList`2", GenericTypeArguments: [var key, ..] } && key == typeof(string)
+            : method.IsConstructor
+                ? method.DeclaringType is { Name: "SortedSet`1" or "SortedDictionary`2" or "SortedList`2" } sorted
+                && sorted.GenericTypeArguments.FirstOrDefault() == typeof(string)
             : method.Name is "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "ThenBy"
                 or "ThenByDescending" or "Sort" or "Min" or "Max" or "MinBy" or "MaxBy"
                 && (method.IsGenericMethod ? method.GetGenericArguments() : method.DeclaringType!.GenericTypeArguments)
