@@ -62,7 +62,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         }
 
         ProgramClient program = new(client, id);
-        RecordedProgram? known = recorded ?? (frozen.Graph.Settings.ResumeFrom is null ? null
+        RecordedProgram? known = recorded ?? ((CampaignResume.Requested ?? frozen.Resumes) is null ? null
             : await program.PersistAsync(token => program.ReadAsync(false, token), default).ConfigureAwait(false));
         return new(new(client, id, ownsClient: given is null) { Warnings = warnings }, draft, new(id, recorded), last)
         {

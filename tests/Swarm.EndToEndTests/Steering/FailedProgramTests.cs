@@ -95,8 +95,9 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
         CommandResult uncaught = await RunAsync(swarm.Home, Body);
         CommandResult ignored = await RunAsync(swarm.Home, Body, "--", "ignore");
 
-        uncaught.AssertEnded(ExitCode.Failed, "catch FunctionException");
-        ignored.AssertEnded(ExitCode.Failed, "has not looked at the exception of 'share'");
+        Assert.Equal((ExitCode.Failed, ExitCode.Failed), (uncaught.ExitCode, ignored.ExitCode));
+        Assert.Contains("catch FunctionException", uncaught.Error);
+        Assert.Contains("has not looked at the exception of 'share'", ignored.Error);
         Assert.DoesNotContain("handled", uncaught.Output + ignored.Output);
     }
 
@@ -106,6 +107,7 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
     {
         TestSwarm swarm = await solo.UseAsync();
         const string Body = """
+            c.Detached = new() { Files = ["c.cs"] };
             await c.Step("first").Bash($"true").WaitAsync();
             throw new FormatException("a typo");
             """;
