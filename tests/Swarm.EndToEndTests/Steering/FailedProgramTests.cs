@@ -41,7 +41,7 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
         Assert.Equal(5, LinesOf(failed).Length);
         Assert.Equal(LinesOf(failed), LinesOf(resumed));
         Assert.Equal(LinesOf(failed), LinesOf(again));
-        Assert.Equal(5, swarm.Executions().Count());
+        Assert.Equal(5, swarm.Executions().Count);
     }
 
     [RequiresTool("nats-server")]
