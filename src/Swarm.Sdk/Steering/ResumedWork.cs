@@ -14,7 +14,7 @@ internal sealed class ResumedWork(IReadOnlyList<long> earlierEnds, Func<Campaign
     private bool _hasWarned;
 
     /// <summary>The place of a wait before all events, if all its activities had ended there; else null.</summary>
-    /// <remarks>Reused steps end at once. In that order, a program that takes the first would take another path.</remarks>
+    /// <remarks>Reused steps end at once, and in that order a program could take another path.</remarks>
     internal long? PlaceOf(IReadOnlyList<string> activities)
     {
         long?[] places = _places.Count == 0 ? [] : [.. activities.Select(PlaceOf)];

@@ -17,7 +17,7 @@ internal static class EarlierEnds
         return [.. chain.Skip(1).Zip(chain, (earlier, later) => (earlier.Graph, later.AcceptedMicros)).Reverse()];
     }
 
-    /// <summary>The declarations of their steps that have completed or failed, in the order of the first ends.</summary>
+    /// <summary>The declarations of their steps that have completed or failed, in the order of their ends.</summary>
     internal static IEnumerable<long> In((CampaignGraph Graph, long UntilMicros)[] resumed, CampaignWatch watch) =>
         resumed.SelectMany(one => watch.ChangesOf(one.Graph.Id)
                 .TakeWhile(change => change.BrokerMicros < one.UntilMicros).Where(IsEnd)
