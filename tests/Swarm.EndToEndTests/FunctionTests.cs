@@ -345,7 +345,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
                 public static readonly ImmutableHashSet<string> Words = ["a", "b", "c", "d", "e", "f"];
                 public static readonly System.Text.RegularExpressions.Regex Pattern = new("a");
                 public static readonly Lazy<Dictionary<int, int>> Cache = new();
-                public static readonly int Local = File.Exists("k") ? 5 : 1;
+                public static readonly int Local = Environment.GetEnvironmentVariable("SWARM_ATTEMPT") is null ? 5 : 1;
                 public static readonly Random Draws = new(42);
             }
             """;
@@ -398,7 +398,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         swarm.Home.File("c.cs", $$"""
             using System.Runtime.InteropServices;
             var c = new Swarm.Sdk.Campaign("away");
-            var fit = c.Step("fit").Call(Fit).On("b").Configure(a => a.Checkpoint("state").Copies(1));
+            var fit = c.Step("fit").Call(Fit).On("b").Configure(a => a.Checkpoint("progress").Copies(1));
             await (await c.DispatchAsync()).Completion;
             Console.WriteLine("= ended");
             while (!File.Exists("gate")) await Task.Delay(100);
@@ -406,10 +406,10 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             static string Fit()
             {
                 using var term = PosixSignalRegistration.Create(
-                    PosixSignal.SIGTERM, _ => { Thread.Sleep(4000); File.WriteAllText("state", "saved"); });
+                    PosixSignal.SIGTERM, _ => { Thread.Sleep(4000); File.WriteAllText("progress", "saved"); });
                 File.AppendAllText("{{swarm.ExecutionLog}}", "fit 1 b\n");
                 Thread.Sleep(Environment.GetEnvironmentVariable("SWARM_ATTEMPT") == "1" ? -1 : 0);
-                return File.ReadAllText("state");
+                return File.ReadAllText("progress");
             }
             """);
         await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);

@@ -94,9 +94,10 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
             ProgramWatch.Standing.Taken => $"Campaign {id} stays open, and was last with another run of its program."
                 + $"{NextSteps(id)}\n  take it over{ResumeCommand.NoteOn(command)}: {command}",
             _ => $"Campaign {id} stays open without its program; the steps so far still run."
-                + (WasRefused ? "" : $"\n  continue it{ResumeCommand.NoteOn(command)}: {command}")
-                + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}"
-                + (WasRefused ? $"\n  after that and a fix{ResumeCommand.NoteOn(resume)}: {resume}" : ""),
+                + $"\n  {(WasRefused ? "after a fix that keeps those" : "continue it")}"
+                + $"{ResumeCommand.NoteOn(command)}: {command}"
+                + (WasRefused ? $"\n  after any other fix, cancel it and run: {resume}" : "")
+                + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}",
         };
     }
 

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Text;
+using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
 
@@ -143,6 +144,11 @@ internal sealed class CodeReach
         .. function.IsStatic ? function.DeclaringType!.GenericTypeArguments : [function.DeclaringType!],
     ];
 
+    // The hidden fields of such a type, as of Random, would seem to hold any object.
+    private static bool IsNeverSent(Type type) => type is { IsVisible: true, IsAbstract: false, IsGenericType: false }
+        && type != typeof(object) && CodeBundle.IsInstalled(type.Assembly)
+        && Shape.Of(type).Kind == ShapeKind.Refused;
+
     private static bool IsWithin(Type? type, Type outer) =>
         type is not null && (type == outer || IsWithin(type.DeclaringType, outer));
 
@@ -203,7 +209,8 @@ internal sealed class CodeReach
 
         // The function of a delegate is known, and futures, files and tasks hold nothing but their type arguments.
         if (type.IsGenericParameter || type.IsFunctionPointer || type.Assembly == typeof(Campaign).Assembly
-            || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(Task)) || !_values.Add(type))
+            || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(Task)) || IsNeverSent(type)
+            || !_values.Add(type))
         {
             return;
         }

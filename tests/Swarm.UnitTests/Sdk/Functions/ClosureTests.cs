@@ -51,6 +51,17 @@ public sealed class ClosureTests
     }
 
     [Fact]
+    public void A_random_generator_does_not_make_all_code_reachable()
+    {
+        CodeGraph graph = new([typeof(ClosureTests).Assembly]);
+        Func<Random, int> draw = random => random.Next();
+
+        CodeReach reach = new(graph, [draw.Method], []);
+
+        Assert.DoesNotContain(reach.Reached, one => one.Node.Member == typeof(StepMistakeTests));
+    }
+
+    [Fact]
     public void A_variable_that_changes_before_the_dispatch_is_named()
     {
         List<CallDraft> calls = [];
