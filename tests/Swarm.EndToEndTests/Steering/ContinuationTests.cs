@@ -27,6 +27,7 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
             }
 
             await c.Step("note").Call(log => File.AppendAllText(log, "note\n"), "{{swarm.ExecutionLog}}").WaitAsync();
+            await all[0].Output["n"].DownloadAsync();
             if (!File.Exists("killed")) System.Diagnostics.Process.GetCurrentProcess().Kill();
             await Draw("last").WaitAsync();
 
