@@ -13,11 +13,22 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
 {
     internal void OnApplied(ApplyResult applied, AgentId agent, MemberKey self, Instant now, Outbox outbox)
     {
+        // First, because the next attempt may be this agent's too.
+        foreach ((ActivityId activity, Attempt attempt, MemberKey holder) in applied.Abandoned)
+        {
+            if (holder.Agent == agent)
+            {
+                EndAfterAbsence(activity, attempt, accepted: false, outbox);
+            }
+        }
+
+        HashSet<ActivityId>? returned =
+            applied.Returned.Count == 0 ? null : [.. applied.Returned.Select(run => run.Activity)];
         foreach ((ActivityId activity, Attempt attempt, MemberKey winner) in applied.Opened)
         {
             scheduler.OnOpened(activity, winner, self);
             orphans.OnOpened(activity);
-            if (winner == self)
+            if (winner == self && returned?.Contains(activity) != true)
             {
                 runs.Add(activity, attempt, now);
             }
@@ -51,18 +62,31 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
                 held.Remove(activity);
             }
 
+            if (holder.Agent != agent || applied.Lapsed.Contains(activity))
+            {
+                continue;
+            }
+
             if (holder == self)
             {
                 runs.OnClosed(activity, attempt, accepted, outbox);
             }
-            else if (holder.Agent == agent && runs.Has(activity, attempt))
+            else
             {
-                runs.OnClosed(activity, attempt, accepted, outbox, wasAbsent: true);
+                EndAfterAbsence(activity, attempt, accepted, outbox);
             }
-            else if (holder.Agent == agent)
-            {
-                orphans.OnClosed(activity, attempt, accepted, outbox);
-            }
+        }
+    }
+
+    private void EndAfterAbsence(ActivityId activity, Attempt attempt, bool accepted, Outbox outbox)
+    {
+        if (runs.Has(activity, attempt))
+        {
+            runs.OnClosed(activity, attempt, accepted, outbox, wasAbsent: true);
+        }
+        else
+        {
+            orphans.OnClosed(activity, attempt, accepted, outbox);
         }
     }
 }

@@ -71,4 +71,7 @@ public enum StatusCause
 
     /// <summary>A linked site returned the work, because its quota is used up.</summary>
     SiteQuota = 22,
+
+    /// <summary>The attempt goes on with the program of the one before, whose agent has returned.</summary>
+    ProgramKept = 23,
 }

@@ -45,7 +45,7 @@ internal sealed class LeftoverAttempts(
                 (core, _) =>
                 {
                     bool isAccepted = Find(core.Queries, activity) is { State: ActivityState.Completed } found
-                        && found.Attempt == attempt;
+                        && watch.RunOf(activity, found.Attempt) == attempt;
                     (isAccepted ? runner.Publish : (Action<ActivityId, Attempt>)runner.Discard)(activity, attempt);
                     return isAccepted;
                 },
@@ -53,19 +53,6 @@ internal sealed class LeftoverAttempts(
         }
 
         _closed.Clear();
-    }
-
-    /// <summary>Whether the log has not closed an attempt. It opens no archived campaign.</summary>
-    internal static bool IsOpen(CoreQueries queries, ActivityId activity, Attempt attempt)
-    {
-        try
-        {
-            return Find(queries, activity) is { } found && found.Attempt == attempt && found.State.IsOpen();
-        }
-        catch (CampaignArchivedException)
-        {
-            return false;
-        }
     }
 
     private static ActivitySnapshot? Find(CoreQueries queries, ActivityId activity) =>
@@ -84,6 +71,6 @@ internal sealed class LeftoverAttempts(
             runner.OnChange(change);
         }
 
-        return attempt < found.Attempt || found.State.IsFinal();
+        return (attempt < found.Attempt || found.State.IsFinal()) && !queries.MayGoOn(activity, attempt);
     }
 }

@@ -52,7 +52,7 @@ internal sealed class MembershipObserver(
             directory.Current = new KnownSwarm(
                 core.Queries.Swarm, [.. reachable.Select(member => new KnownPeer(member.Key, member.Endpoint))]);
             runner.AbandonUnknown(campaign => watch.GraphOf(campaign) is not null);
-            runner.EndClosed((activity, attempt) => LeftoverAttempts.IsOpen(core.Queries, activity, attempt));
+            runner.EndClosed(core.Queries.MayGoOn);
         }
 
         peers.Link(reachable);

@@ -55,7 +55,17 @@ public sealed class TracedActivity
     internal void Apply(in TraceChange change)
     {
         Facts = change.Facts ?? OlderTexts.OfMessage(change.Code, change.Message ?? "");
-        if (change.State == ActivityState.Assigned)
+        if (change.State == ActivityState.Assigned && Facts.Cause == StatusCause.ProgramKept && Latest is { } kept)
+        {
+            // The program has run throughout, so both are one attempt.
+            TracedAttempt whole = new(change.Attempt, kept.Agent, kept.ReadyMicros, kept.AssignedMicros)
+            {
+                StagingMicros = kept.StagingMicros,
+                RunningMicros = kept.RunningMicros,
+            };
+            _attempts = [.. _attempts.AsSpan(..^1), whole];
+        }
+        else if (change.State == ActivityState.Assigned)
         {
             long ready = State == ActivityState.Queued ? SinceMicros : change.Micros;
             _attempts = [.. _attempts, new TracedAttempt(change.Attempt, change.Agent, ready, change.Micros)];
@@ -88,8 +98,9 @@ public sealed class TracedActivity
     {
         if (change.State is ActivityState.StagingIn or ActivityState.Running)
         {
-            return change.State == ActivityState.Running
-                ? open with { State = change.State, RunningMicros = change.Micros }
+            return open.RunningMicros > 0 ? open with { State = change.State }
+                : change.State == ActivityState.Running
+                    ? open with { State = change.State, RunningMicros = change.Micros }
                 : open with { State = change.State, StagingMicros = change.Micros };
         }
 

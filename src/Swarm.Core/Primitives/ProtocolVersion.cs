@@ -161,6 +161,9 @@ public static class ProtocolVersion
     /// <summary>An activity can start at most once, or wait for a time.</summary>
     public const int StartControls = 24;
 
+    /// <summary>An agent that returns after a lease gets the activity again, unless another has taken it.</summary>
+    public const int KeptRuns = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -128,6 +128,9 @@ public sealed partial class CoreQueries
     public bool IsHeldBy(MemberKey member, ActivityId activity, Attempt attempt) =>
         _state.Ledger.IsSecure(activity, attempt, member);
 
+    /// <summary>Whether the result of the run that an attempt has started can still count.</summary>
+    public bool MayGoOn(ActivityId activity, Attempt run) => _state.Ledger.MayGoOn(activity, run);
+
     /// <summary>The members and joiners.</summary>
     public IEnumerable<Member> Candidates => _state.Views.Roster.Candidates;
 

@@ -250,6 +250,7 @@ internal sealed partial class ReplicatedState
         Ledger.WakeDue(result);
         Ledger.ReleaseUnblocked(result);
         HookTransitions.Settle(Ledger, result);
+        Ledger.ContinueLapsed(result);
         UpdateStatistics(result);
         Sites.Track(result);
         if (Policy is BanditPolicy bandit)
@@ -265,6 +266,7 @@ internal sealed partial class ReplicatedState
             EndCampaigns(settled, result);
         }
 
+        Ledger.AbandonTaken(result);
         Sites.TrackChecks(result);
         ApprovalTransitions.Announce(Ledger, result);
         Snapshots.Count(entry.Event, result, Ledger);

@@ -47,6 +47,29 @@ internal sealed partial class LifecycleChecker
         }
     }
 
+    // A reported run may be kept from when it is taken from its agent until anything else happens to its activity.
+    private static void FollowLapse(AgentInput.LogEntryRead entry, Lifecycle lifecycle, CampaignChange change) =>
+        lifecycle.MayBeKept = change.State == ActivityState.Queued
+            ? lifecycle is { MayBeKept: true, State: ActivityState.Created }
+            : change.State == ActivityState.Created && entry.Event is LogEntry.Assigned or LogEntry.ViewInstalled
+                && lifecycle.State is ActivityState.StagingIn or ActivityState.Running;
+
+    private string? OnKept(
+        AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
+    {
+        MemberView view = entry.Event is LogEntry.ViewInstalled installed ? installed.View : _view;
+        if (!lifecycle.MayBeKept || lifecycle.Attempt != change.Attempt || change.Agent != lifecycle.Holder.Agent
+            || view.Find(lifecycle.Holder.Agent) is not { } back)
+        {
+            return "it goes on with a run that may not be kept";
+        }
+
+        lifecycle.LostWith.Remove(lifecycle.Holder);
+        (lifecycle.Holder, lifecycle.Opened) = (back.Key, change.Attempt);
+        (lifecycle.AbsentSince, lifecycle.Due) = (_workMicros, _workMicros + _limits.StartWaitMicros);
+        return _winners.TryAdd((activity, change.Attempt), back.Key) ? null : "an attempt is assigned twice";
+    }
+
     private void BeginAbsence(ActivityId activity, Lifecycle lifecycle, MemberView view)
     {
         if (lifecycle.AbsentSince is null)
@@ -77,6 +100,9 @@ internal sealed partial class LifecycleChecker
         internal long? AbsentSince { get; set; }
 
         internal bool IsRestart { get; set; }
+
+        /// <summary>Whether its last holder may get it again without a decision.</summary>
+        internal bool MayBeKept { get; set; }
 
         /// <summary>Whether no other member could run it at some time of the absence.</summary>
         internal bool WasPinned { get; set; }

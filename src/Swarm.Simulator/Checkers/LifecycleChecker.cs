@@ -205,6 +205,8 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 && _graphs[activity.Campaign].Activities[activity.Index].StartsOnce
                 && (lifecycle.State == ActivityState.Created
                     || entry.Event is LogEntry.Running or LogEntry.CampaignRetried) => null,
+            ActivityState.Assigned when change.Facts.Cause == StatusCause.ProgramKept =>
+                OnKept(entry, activity, lifecycle, change),
             ActivityState.Assigned when IsCheck(entry, activity, lifecycle, change) =>
                 OnCheck(entry, activity, lifecycle, change),
             ActivityState.Created when lifecycle.IsCheck && lifecycle.State.IsOpen() =>
@@ -221,6 +223,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             _unreplaced.Add(activity);
         }
 
+        FollowLapse(entry, lifecycle, change);
         lifecycle.State = change.State;
         lifecycle.Attempt = change.Attempt;
         return wrong;

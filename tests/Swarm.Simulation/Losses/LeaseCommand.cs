@@ -28,6 +28,12 @@ public static class LeaseCommand
         ["death"] = (70, (at, agent) => new AgentFaults.Death(at, Second, agent), 140..160),
         ["later views"] = (70, (at, agent) => new DeathBeforeViews(at, Second, agent), 140..160),
         ["back too late"] = (70, (at, agent) => new AgentFaults.Pause(at, 100 * Second, agent), 140..160),
+        ["busy, back too late"] = (70, (at, agent) => new AgentFaults.Pause(at, 100 * Second, agent), null),
+        ["busy, no lease"] = (20, (at, agent) => new LinkFaults.Partition(at, 20 * Second, 1 << agent, true), null),
+        ["busy, no broker"] = (70, (at, agent) => new BrokerFaults.BrokerCut(at, 200 * Second, agent), null),
+        ["busy, crash"] = (20, (at, agent) => new AgentFaults.Crash(at, 20 * Second, agent), null),
+        ["busy, reboot"] = (20, (at, agent) => new AgentFaults.DiskLoss(at, 20 * Second, agent), 40..50),
+        ["busy, taken"] = (70, (at, agent) => new AgentFaults.Pause(at, 280 * Second, agent), 295..305),
         ["byzantine"] = (70, (at, agent) => new LeaseHoarder(at, 150 * Second, agent), 140..160),
     };
 
@@ -38,11 +44,17 @@ public static class LeaseCommand
     public static string? ProblemOf(string name)
     {
         (int at, Func<long, int, Fault> fault, Range? again) = s_cases[name];
-        Simulator simulator = Create(name == "pinned" ? Placement.Parse("agent-2") : Placement.Anywhere);
+        int others = name.StartsWith("busy", StringComparison.Ordinal) ? 3 : 0;
+        Simulator simulator = Create(name == "pinned" ? Placement.Parse("agent-2") : Placement.Anywhere, others);
         SimWorld world = simulator.World;
         List<long> starts = [];
-        world.Runs.Witness = (agent, _, outcome) =>
+        world.Runs.Witness = (agent, order, outcome) =>
         {
+            if (order.Activity.Index > 0)
+            {
+                return;
+            }
+
             if (outcome is null && starts.Count == 0)
             {
                 fault(world.Clock.Now + (at * Second), agent.Index).Plan(world);
@@ -62,7 +74,7 @@ public static class LeaseCommand
         long[] repeats = [.. starts.Skip(1).Select(start => (start - starts[0]) / Second)];
         bool isRight = again is not { } due ? repeats is []
             : repeats is [var one] && one >= due.Start.Value && one <= due.End.Value;
-        return isRight && world.Monitor.Results == 1 ? null
+        return isRight && world.Monitor.Results == 1 + others ? null
             : $"seed 1: {name}: {world.Monitor.Results} results, and it started again at [{string.Join(' ', repeats)}]";
     }
 
@@ -73,7 +85,8 @@ public static class LeaseCommand
         return problem is null ? 0 : 1;
     }
 
-    private static Simulator Create(Placement placement)
+    // The other jobs keep the other agents busy.
+    private static Simulator Create(Placement placement, int others)
     {
         ActivitySpec job = new()
         {
@@ -83,7 +96,10 @@ public static class LeaseCommand
             ExpectedTime = TimeSpan.FromSeconds(JobSeconds),
             TimeLimit = TimeSpan.FromSeconds(JobSeconds + 1),
         };
-        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "long", [job], []);
+        TimeSpan busy = TimeSpan.FromSeconds(300);
+        ActivitySpec other = job with { ExpectedTime = busy, TimeLimit = 2 * busy };
+        ActivitySpec[] jobs = [job, .. Enumerable.Range(0, others).Select(i => other with { Name = $"other{i}" })];
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "long", jobs, []);
         Capabilities offer = new(["noop"], [], [], Resources.OneCore, 1000);
         return new Simulator(1, new SimOptions
         {

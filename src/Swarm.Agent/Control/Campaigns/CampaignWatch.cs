@@ -87,6 +87,11 @@ internal sealed class CampaignWatch
     internal AgentId? HolderOf(ActivityId activity, Attempt attempt) =>
         HistoryOf(activity).LastOrDefault(change => change.Attempt == attempt && change.Agent is not null)?.Agent;
 
+    /// <summary>The attempt that has started the program of one, and under whose number its files are kept.</summary>
+    internal Attempt RunOf(ActivityId activity, Attempt attempt) => attempt == Attempt.First ? attempt
+        : HistoryOf(activity).Where(change => change.Facts.Cause == StatusCause.ProgramKept).Reverse()
+            .Aggregate(attempt, (run, kept) => kept.Attempt == run ? new Attempt(run.Number - 1) : run);
+
     /// <summary>
     /// Streams the changes after a number until the campaign is final. A later retry needs a new watch.
     /// </summary>

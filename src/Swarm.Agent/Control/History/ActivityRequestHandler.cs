@@ -150,6 +150,7 @@ internal sealed class ActivityRequestHandler(
             yield break;
         }
 
+        attempt = watch.RunOf(id, attempt);
         AgentId? holder = watch.HolderOf(id, attempt) ?? await reader.QueryAsync(
             (core, _) => core.Queries.Find(id.Campaign)?.Activity(id.Index).Agent, cancellationToken);
         if (holder?.Site is { } site && !logs.Has(id, attempt))
@@ -223,7 +224,7 @@ internal sealed class ActivityRequestHandler(
     private Task<bool> IsRunningAsync(ActivityId id, Attempt attempt, CancellationToken cancellationToken) =>
         reader.QueryAsync(
             (core, _) => core.Queries.Find(id.Campaign)?.Activity(id.Index) is { } activity
-                && activity.Attempt == attempt && !activity.State.IsFinal(),
+                && (activity.Attempt == attempt || core.Queries.MayGoOn(id, attempt)) && !activity.State.IsFinal(),
             cancellationToken);
 
     private (V1.ActivityReply Reply, OutputPage Outputs) Show(

@@ -15,7 +15,12 @@ namespace Swarm.Agent.Control.History;
 
 /// <summary>Streams a campaign's <see cref="Leftovers"/> to its owner, from the agents that have kept them.</summary>
 internal sealed class LeftoverRequestHandler(
-    LocalAgentInfo facts, ICoreReader reader, LeftoverIndex index, StagingServices staging, GrpcPeerTransport peers)
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    LeftoverIndex index,
+    CampaignWatch watch,
+    StagingServices staging,
+    GrpcPeerTransport peers)
 {
     private const int ChunkBytes = 256 * 1024;
 
@@ -31,7 +36,8 @@ internal sealed class LeftoverRequestHandler(
         foreach ((string name, CampaignChange change) in kept)
         {
             AgentId holder = change.Agent!.Value;
-            PeerLogQuery query = new(new ActivityId(change.Campaign, change.Activity), change.Attempt, false, 0);
+            ActivityId activity = new(change.Campaign, change.Activity);
+            PeerLogQuery query = new(activity, watch.RunOf(activity, change.Attempt), false, 0);
             await using IAsyncEnumerator<V1.LeftoverChunk> chunks =
                 Open(holder, view, query, cancellationToken).GetAsyncEnumerator(cancellationToken);
             while (!failures.ContainsKey(holder) && await TryNextAsync(chunks, holder, failures))

@@ -24,6 +24,13 @@ internal sealed partial class LocalRunQueue
     /// <summary>Reports an attempt of an earlier incarnation, and adopts it if that was another process.</summary>
     internal void OnReturned(ActivityId activity, Attempt attempt, Instant now, Outbox outbox)
     {
+        Attempt current = state.Ledger.AttemptOf(activity, attempt);
+        if (current != attempt)
+        {
+            // The log has refused them while the run had no attempt.
+            ResendResults();
+        }
+
         if (!Has(activity, attempt))
         {
             CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
@@ -44,8 +51,18 @@ internal sealed partial class LocalRunQueue
             }
         }
 
-        Find(activity, attempt)?.IsReportDue = true;
+        if (Find(activity, attempt) is { } kept)
+        {
+            (kept.Attempt, kept.IsReportDue) = (current, true);
+        }
     }
+
+    private RunResult ForLog(RunResult result) =>
+        state.Ledger.AttemptOf(result.Activity, result.Attempt) is var attempt && attempt == result.Attempt
+            ? result : result with { Attempt = attempt };
+
+    private RunReport ForLog(RunReport report) =>
+        report with { Attempt = state.Ledger.AttemptOf(report.Activity, report.Attempt) };
 
     /// <summary>Cancels all runs, for a new incarnation under a protocol without leases.</summary>
     internal void Clear(string reason, Outbox outbox)

@@ -9,8 +9,8 @@ internal sealed partial class LocalRunQueue
 {
     private const int MaxUsageReports = 1 << 16;
 
-    // Canceled runs that have not stopped. The host ends each run with a result or with a report of its usage.
-    private readonly HashSet<(ActivityId, Attempt)> _stopping = [];
+    // Canceled runs that have not stopped, with their attempts. The host ends each with a result or a report of usage.
+    private readonly Dictionary<(ActivityId, Attempt), Attempt> _stopping = [];
 
     // A report stays here until the broker has stored it. The log ignores one that is repeated.
     private readonly List<RunReport> _usage = [];
@@ -23,15 +23,17 @@ internal sealed partial class LocalRunQueue
     internal void OnCanceled(ActivityId activity, Attempt attempt)
     {
         if (state.Views.Protocol >= ProtocolVersion.CanceledUsage
-            && Find(activity, attempt) is { State: not ActivityState.Assigned, Order.Reuse: null })
+            && _runs.GetValueOrDefault(activity) is { State: not ActivityState.Assigned, Order.Reuse: null } run
+            && run.Attempt == attempt)
         {
-            _stopping.Add((activity, attempt));
+            _stopping[(activity, run.Order.Attempt)] = attempt;
         }
     }
 
-    private void OnStopped(ActivityId activity, Attempt attempt, RunFigures? used)
+    private void OnStopped(ActivityId activity, Attempt run, RunFigures? used)
     {
-        if (_stopping.Remove((activity, attempt)) && used is { RunMicros: > 0 } && _usage.Count < MaxUsageReports)
+        if (_stopping.Remove((activity, run), out Attempt attempt) && used is { RunMicros: > 0 }
+            && _usage.Count < MaxUsageReports)
         {
             _usage.Add(new RunReport(activity, attempt, ActivityState.Running) { Used = used });
         }

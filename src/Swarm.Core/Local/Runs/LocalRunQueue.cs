@@ -392,8 +392,8 @@ internal sealed partial class LocalRunQueue(
         {
             _lingersUntil = now.Plus(LingerMicros);
             List<RunResult> batch = _batcher.Take(_results.Take(MaxResults));
-            long number = appends.TryAppend(
-                new AppendKey(AppendPurpose.Results), new LogEntry.Finished(self, [.. batch]), now, outbox);
+            LogEntry.Finished entry = new(self, [.. batch.Select(ForLog)]);
+            long number = appends.TryAppend(new AppendKey(AppendPurpose.Results), entry, now, outbox);
             if (number > 0)
             {
                 _results.RemoveRange(0, batch.Count);
@@ -492,7 +492,7 @@ internal sealed partial class LocalRunQueue(
             run.ReportedCheckpoint = run.Checkpoint;
         }
 
-        LogEntry.Running entry = new(self, reports);
+        LogEntry.Running entry = new(self, [.. reports.Select(ForLog)]);
         _lastProgress = (appends.TryAppend(new AppendKey(AppendPurpose.Progress), entry, now, outbox), reports);
     }
 
@@ -559,6 +559,9 @@ internal sealed partial class LocalRunQueue(
     private sealed class Run(RunOrder order, long expectedMicros)
     {
         internal RunOrder Order { get; } = order;
+
+        /// <summary>The attempt that it serves: its order's, or a later one that has continued it.</summary>
+        internal Attempt Attempt { get; set; } = order.Attempt;
 
         internal long ExpectedMicros { get; } = expectedMicros;
 

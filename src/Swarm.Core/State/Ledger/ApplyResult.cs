@@ -15,11 +15,17 @@ internal sealed class ApplyResult
     /// <summary>The attempts that were opened.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Winner)> Opened { get; } = [];
 
-    /// <summary>The open attempts that passed to the next incarnation of their agent.</summary>
+    /// <summary>The runs whose agent is back and holds their attempt, each by the attempt that started it.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder)> Returned { get; } = [];
 
-    /// <summary>The attempts that were closed, and whether their result was accepted.</summary>
+    /// <summary>The runs whose attempts were closed, and whether their result was accepted.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder, bool IsAccepted)> Closed { get; } = [];
+
+    /// <summary>The activities among those whose run may go on until another agent takes them.</summary>
+    internal HashSet<ActivityId> Lapsed { get; } = [];
+
+    /// <summary>The runs that have lapsed before, and must end now.</summary>
+    internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder)> Abandoned { get; } = [];
 
     /// <summary>The decision that was applied, or null.</summary>
     internal LogEntry.Assigned? Decided { get; set; }
@@ -87,7 +93,8 @@ internal sealed class ApplyResult
     internal bool AffectsBidsOf(MemberKey process, bool bidsForAll) =>
         IsViewNew || AffectsSites
         || (bidsForAll ? Decided is not null : Opened.Exists(opened => opened.Winner == process))
-        || Closed.Exists(closed => closed.Holder == process);
+        || Closed.Exists(closed => closed.Holder == process)
+        || Abandoned.Exists(run => run.Holder.Agent == process.Agent);
 
     /// <summary>
     /// Emits the events and clears the changes, which are numerous when a large campaign is submitted.
@@ -172,6 +179,8 @@ internal sealed class ApplyResult
         Opened.Clear();
         Returned.Clear();
         Closed.Clear();
+        Lapsed.Clear();
+        Abandoned.Clear();
         Refused.Clear();
         Usage.Clear();
         Restored.Clear();

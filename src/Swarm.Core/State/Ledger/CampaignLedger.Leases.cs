@@ -24,9 +24,9 @@ internal sealed partial class CampaignLedger
         where IsUnreachable(record.Holder)
         select (one.Key, record.Holder.Agent, _micros + (record.DeadlineMicros - _workMicros));
 
-    /// <summary>Whether a member holds an attempt, and has reported it in time.</summary>
-    internal bool IsSecure(ActivityId activity, Attempt attempt, MemberKey holder) =>
-        IsOpen(activity, attempt, holder, out CampaignRecord campaign)
+    /// <summary>Whether a member holds the attempt of a run, and has reported it in time.</summary>
+    internal bool IsSecure(ActivityId activity, Attempt run, MemberKey holder) =>
+        IsOpen(activity, AttemptOf(activity, run), holder, out CampaignRecord campaign)
         && !_leases.GetValueOrDefault(activity).IsAbsent
         && campaign.Activities[activity.Index].DeadlineMicros >= _workMicros;
 
@@ -78,7 +78,7 @@ internal sealed partial class CampaignLedger
         }
 
         record.Holder = successor.Key;
-        applied.Returned.Add((IdOf(campaign, index), record.Attempt, successor.Key));
+        applied.Returned.Add((IdOf(campaign, index), RunOf(campaign, index), successor.Key));
         return true;
     }
 

@@ -27,6 +27,11 @@ internal sealed partial class CampaignLedger
             SaveLeases(to);
             Outages.Save(to);
         }
+
+        if (protocol >= ProtocolVersion.KeptRuns)
+        {
+            SaveKeptRuns(to);
+        }
     }
 
     /// <summary>Loads the campaigns, rebuilds the indexes of their activities, and reads the rest.</summary>
@@ -62,6 +67,11 @@ internal sealed partial class CampaignLedger
         {
             LoadLeases(from);
             Outages.Load(from);
+        }
+
+        if (_protocol >= ProtocolVersion.KeptRuns)
+        {
+            LoadKeptRuns(from);
         }
     }
 

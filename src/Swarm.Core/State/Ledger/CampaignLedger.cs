@@ -536,8 +536,7 @@ internal sealed partial class CampaignLedger
                     ChangeReason reason = view.Find(holder) is null
                         ? Lost(StatusCause.AgentRemoved, $"{holder} is no longer in the swarm")
                         : Lost(StatusCause.AgentRestarted, $"{holder} was restarted");
-                    Close(campaign, i, false, applied);
-                    OnHolderLost(campaign, i, reason, hasLeftOrderly(holder), applied);
+                    TakeFromAbsent(campaign, i, reason, hasLeftOrderly(holder), applied);
                 }
             }
 
@@ -550,6 +549,10 @@ internal sealed partial class CampaignLedger
 
     private static ChangeReason Lost(StatusCause cause, string message) =>
         ChangeReason.Of(ErrorCode.AgentLost, cause, message);
+
+    private void TakeFromAbsent(
+        CampaignRecord campaign, int index, ChangeReason reason, bool isOrderly, ApplyResult applied) =>
+        TakeAway(campaign, index, applied, () => OnHolderLost(campaign, index, reason, isOrderly, applied));
 
     private void OnHolderLost(
         CampaignRecord campaign, int index, ChangeReason reason, bool isOrderly, ApplyResult applied)
@@ -874,8 +877,7 @@ internal sealed partial class CampaignLedger
         {
             ChangeReason reason = _isEvicted(holder) ? Lost(StatusCause.AgentEvicted, $"{holder} was evicted")
                 : Lost(StatusCause.LeaseEnded, $"{holder} did not return within the lease");
-            Close(campaign, index, false, applied);
-            OnHolderLost(campaign, index, reason, _isEvicted(holder), applied);
+            TakeFromAbsent(campaign, index, reason, _isEvicted(holder), applied);
         }
         else if (OutlivesDeadline(campaign, index))
         {
@@ -886,8 +888,8 @@ internal sealed partial class CampaignLedger
             campaign.MarkFailedAt(index, holder);
             Silent.Add(holder);
             applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
-            Close(campaign, index, false, applied);
-            Requeue(campaign, index, new ChangeReason(ErrorCode.NoProgress, "its agent reported no progress"), applied);
+            ChangeReason reason = new(ErrorCode.NoProgress, "its agent reported no progress");
+            TakeAway(campaign, index, applied, () => Requeue(campaign, index, reason, applied));
             EndIfFinal(campaign, applied);
         }
     }
@@ -1083,7 +1085,8 @@ internal sealed partial class CampaignLedger
                 Hold(record.Holder.Agent, -campaign.Graph.Activities[index].HeldResources.MilliCores);
             }
 
-            applied.Closed.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, record.Holder, accepted));
+            applied.Closed.Add((IdOf(campaign, index), RunOf(campaign, index), record.Holder, accepted));
+            _continued.Remove(IdOf(campaign, index));
         }
     }
 

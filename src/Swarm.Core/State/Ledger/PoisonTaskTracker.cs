@@ -74,6 +74,15 @@ internal sealed partial class PoisonTaskTracker(Func<ReplayLimits> limits, Campa
         }
     }
 
+    /// <summary>Withdraws one loss of an activity that is not ready.</summary>
+    internal void Withdraw(CampaignRecord campaign, int index, MemberKey holder)
+    {
+        if (_lost.GetValueOrDefault(new ActivityId(campaign.Graph.Id, index))?.Remove(holder) == true)
+        {
+            UpdateSuspicion(campaign, index);
+        }
+    }
+
     /// <summary>Clears the losses of an activity that succeeded or is being retried.</summary>
     internal void Forget(CampaignRecord campaign, int index)
     {
