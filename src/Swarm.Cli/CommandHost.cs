@@ -141,6 +141,7 @@ internal sealed partial class CommandHost : IDisposable
         if (!_interrupted.IsCancellationRequested)
         {
             context.Cancel = true;
+            Agent.AgentProgram.StopSignal = context.Signal;
             _interrupted.Cancel();
         }
     }

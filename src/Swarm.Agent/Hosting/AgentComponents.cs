@@ -86,6 +86,7 @@ internal static class AgentComponents
         .AddSingleton<LogWriter>()
         .AddSingleton<AttemptFence>()
         .AddSingleton<AgentRestart>()
+        .AddSingleton<AgentSuspension>()
         .AddAlias<ITaskSupervisor, AgentLifetime>()
         .AddSingleton<SwarmDirectory>()
         .AddSingleton(new AgentFolders(options.Fabric.Root));

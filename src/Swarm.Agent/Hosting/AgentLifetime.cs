@@ -31,6 +31,9 @@ internal sealed class AgentLifetime(TimeProvider time) : ITaskSupervisor, IDispo
     /// <summary>The first request from <c>swarm agent stop</c>, or null.</summary>
     internal ShutdownRequest? Request => Volatile.Read(ref _request);
 
+    /// <summary>Whether attempts were left to the next process. Stopping or disposing the host would end them.</summary>
+    internal bool HasLeftWork { get; set; }
+
     /// <inheritdoc/>
     public void Dispose()
     {

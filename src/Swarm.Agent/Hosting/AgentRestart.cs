@@ -70,18 +70,22 @@ internal sealed class AgentRestart(
     internal async Task RunAsync()
     {
         Log.Restarting(logger);
+        await Task.WhenAll(Task.Delay(s_replyTime, time, CancellationToken.None), AnnounceAsync());
+        if (!lifetime.Interrupted.IsCancellationRequested && lifetime.Request is null)
+        {
+            throw program!.Replace();
+        }
+    }
+
+    /// <summary>Leaves the swarm, and tells the log that another process follows this one.</summary>
+    internal async Task AnnounceAsync()
+    {
         CancellationToken none = CancellationToken.None;
-        Task replied = Task.Delay(s_replyTime, time, none);
         bool hasLeases = await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Leases, none);
         OperatorCommand command = hasLeases ? OperatorCommand.Restart : OperatorCommand.Leave;
         await mailbox.PostAsync(new AgentInput.Operator(command), none);
         await reader.WaitAsync(core => core.HasLeft, s_leaveTimeout, none);
         await reader.WaitAsync(core => !core.Queries.NeedsVoteOf(core.Self), s_voteTimeout, none);
-        await replied;
-        if (!lifetime.Interrupted.IsCancellationRequested && lifetime.Request is null)
-        {
-            throw program!.Replace();
-        }
     }
 
     private async Task<ActivitySpec?> FindUnadoptableAsync(CancellationToken cancellationToken)

@@ -122,8 +122,7 @@ public static class AgentServices
         catch
         {
             // A child broker would otherwise keep running with no agent that knows of it.
-            await host.Services.GetServices<IHostedService>().OfType<DeferredService<ReplicationService>>().Single()
-                .StoppingAsync(CancellationToken.None);
+            await StopBrokerAsync(host);
             throw;
         }
 
@@ -135,8 +134,12 @@ public static class AgentServices
             await host.Services.GetRequiredService<AgentRestart>().RunAsync();
         }
 
-        await host.StopAsync(CancellationToken.None);
+        await host.Services.GetRequiredService<AgentSuspension>().RunAsync();
+        await (host.HasLeftWork() ? StopBrokerAsync(host) : host.StopAsync(CancellationToken.None));
     }
+
+    /// <summary>Whether an agent has ended, and left attempts to its next process. Do not dispose its host.</summary>
+    public static bool HasLeftWork(this IHost host) => host.Services.GetRequiredService<AgentLifetime>().HasLeftWork;
 
     /// <summary>Whether a started agent has attempts, which disposing the host would end.</summary>
     public static bool HasAttempts(this IHost host) => host.Services.GetRequiredService<ICoreReader>().IsRunning
@@ -145,6 +148,9 @@ public static class AgentServices
     /// <summary>The error for a component that is resolved before the service that produces it has started.</summary>
     internal static InvalidOperationException NotStarted(IHostedService service) =>
         new($"{service.GetType().Name} has not started; check the order of the hosted services.");
+
+    private static Task StopBrokerAsync(IHost host) => host.Services.GetServices<IHostedService>()
+        .OfType<DeferredService<ReplicationService>>().Single().StoppingAsync(CancellationToken.None);
 
     private static void AddDeferred<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(

@@ -8,6 +8,9 @@ public interface IAgentProgram
     /// <summary>The words that start the running release.</summary>
     IReadOnlyList<string> Command { get; }
 
+    /// <summary>Whether SIGTERM has told the process to stop, as a shutdown or a service manager does.</summary>
+    bool IsTerminated { get; }
+
     /// <summary>Why the installed release could not take over with today's configuration; null if it could.</summary>
     Task<string?> GetRestartErrorAsync(AgentOptions running, CancellationToken cancellationToken);
 

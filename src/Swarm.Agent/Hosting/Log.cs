@@ -8,6 +8,11 @@ internal static partial class Log
     [LoggerMessage(1090, LogLevel.Information, "restarting: programs, batch jobs and workers go on")]
     internal static partial void Restarting(ILogger logger);
 
+    [LoggerMessage(1091, LogLevel.Warning,
+        "{Count} activities go on without this agent, which adopts them at its next start; to end them, cancel their "
+        + "campaigns and start it, or start it and run 'swarm agent stop {Agent}'")]
+    internal static partial void LeavingWork(ILogger logger, int count, string agent);
+
     [LoggerMessage(EventId = 1001, Level = LogLevel.Information,
         Message = "agent {Agent} serves {Endpoint} and {Socket}")]
     internal static partial void Serving(ILogger logger, AgentId agent, string endpoint, string socket);

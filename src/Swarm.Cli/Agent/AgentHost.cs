@@ -70,9 +70,10 @@ internal static class AgentHost
         }
         finally
         {
-            if (program is not null && !cancellationToken.IsCancellationRequested && app.HasAttempts())
+            bool hasFailed = program is not null && !cancellationToken.IsCancellationRequested;
+            if (app.HasLeftWork() || (hasFailed && app.HasAttempts()))
             {
-                // It has failed. As after a kill, the next process adopts them, so only the log is flushed.
+                // As after a kill, the next process adopts the attempts, so only the log is flushed.
                 Array.ForEach([.. app.Services.GetServices<ILoggerProvider>()], log => log.Dispose());
             }
             else

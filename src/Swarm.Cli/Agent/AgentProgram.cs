@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Hosting;
 using Swarm.Plugins;
@@ -10,6 +11,11 @@ namespace Swarm.Cli.Agent;
 internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProgram
 {
     public IReadOnlyList<string> Command { get; } = SelfExecutable.CommandPrefix();
+
+    public bool IsTerminated => StopSignal == PosixSignal.SIGTERM;
+
+    /// <summary>The first signal that has told this process to stop; null for none.</summary>
+    internal static PosixSignal? StopSignal { get; set; }
 
     private string[] CommandLine => [.. InstalledCommand(), .. arguments];
 

@@ -135,6 +135,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Canceled when this process is about to be replaced.</summary>
     internal CancellationToken Restarting { get; init; }
 
+    /// <summary>Whether this process is ending, and leaves to the next what outlasts this host.</summary>
+    internal bool IsSuspending { get; set; }
+
+    /// <summary>The attempts that have not ended.</summary>
+    internal IEnumerable<RunState> Unfinished => _runs.Values.Where(run => !run.Settled.Task.IsCompleted);
+
     /// <summary>Waits until the log confirms that this agent holds an attempt.</summary>
     internal required Func<RunOrder, CancellationToken, ValueTask> ConfirmHeld { get; init; }
 
@@ -238,7 +244,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
     internal void Preempt(ActivityId activity, Attempt attempt)
     {
-        if (_runs.TryGetValue((activity, attempt), out RunState? state))
+        if (_runs.TryGetValue((activity, attempt), out RunState? state) && !(IsSuspending && state.OutlastsHost))
         {
             _tasks.Start(state.PreemptAsync);
         }
@@ -369,7 +375,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         if (!state.IsCanceled)
         {
-            outcome = await run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
+            outcome = await run.SaveCheckpointAsync(outcome, IsSuspending || _stopToken.IsCancellationRequested);
             outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
         }
 

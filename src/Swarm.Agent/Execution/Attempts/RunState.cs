@@ -44,6 +44,13 @@ internal sealed class RunState : IDisposable
     /// <summary>Whether it was canceled, in which case no outcome is reported.</summary>
     internal bool IsCanceled => Volatile.Read(ref _canceled);
 
+    /// <summary>Whether its programs are on a worker or in a batch job, where a later process can find them.</summary>
+    internal bool RunsElsewhere => !Scope.Recorder.HasEnded && ((Lease is not null && Scope.Recorder.HasBegun)
+        || (Scope.Workspace.IsCreated && SavedJobHandle.IsIn(Scope.Workspace.Root)));
+
+    /// <summary>Whether it needs no program on this host any more.</summary>
+    internal bool OutlastsHost => RunsElsewhere || Scope.Recorder.HasEnded;
+
     /// <summary>Completes when it has ended and any detached job is registered.</summary>
     internal TaskCompletionSource Settled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

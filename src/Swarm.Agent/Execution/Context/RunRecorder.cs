@@ -12,6 +12,12 @@ internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
     private bool _isFlushed = adopted is { IsFlushed: true };
     private bool _hasFailed;
 
+    /// <summary>Whether the next process would find a record.</summary>
+    internal bool HasBegun => _slot is not null;
+
+    /// <summary>Whether that record says how the programs have ended.</summary>
+    internal bool HasEnded => HasBegun && _hasEnded;
+
     /// <summary>Saves what was staged, before the programs start.</summary>
     internal void Begin(StagedAttempt staged)
     {
