@@ -1,4 +1,5 @@
 using Swarm.EndToEndTests.Support;
+using Swarm.Model;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -88,6 +89,62 @@ public sealed class LongWorkTests(TestPrograms programs, ITestOutputHelper outpu
         async Task<string> GetOnlyJobAsync() =>
             Assert.Single((await hpc.JsonAsync("worker", "list")).GetProperty("allocations").EnumerateArray())
                 .GetProperty("job").GetString()!;
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task SIGTERM_ends_only_the_local_program()
+    {
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        string[] flags = ["--set", "cores=2", "--set", "plugins=shell,slurm", "--set", "grace=1s"];
+        await swarm.AddAsync("a", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], flags));
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        string[] Step(string name) => ["--bash", name, ScriptFor(swarm), "--writes", "out"];
+        string near = await swarm.DispatchAsync("a", ["near", .. Step("job"), "--by", "slurm", .. Step("local")]);
+        await Until.HoldsAsync(() => swarm.Executions().Count >= 2, s_limit, "two programs");
+        await using ChildProgram worker =
+            swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--cores", "3"]);
+        await WaitForWorkerAsync(swarm["a"], times: 1);
+        string far = await swarm.DispatchAsync("a", ["far", .. Step("remote"), "--cores", "3"]);
+        await Until.HoldsAsync(() => swarm.Executions().Count >= 3, s_limit, "the worker's program");
+
+        Signals.Terminate(swarm["a"].ProcessId);
+        await swarm["a"].WaitForExitAsync(s_limit);
+        Assert.Contains(swarm["a"].Log, line => line.Contains("2 activities go on without this agent"));
+        await swarm["a"].StartAsync();
+        await Until.HoldsAsync(() => swarm.Executions().Count >= 4, s_limit, "the local program again");
+        swarm.Open("gate");
+
+        await AssertOnceAsync(swarm, near, "job");
+        await AssertOnceAsync(swarm, far, "remote");
+        Assert.Equal(
+            ["job", "local", "local", "remote"], swarm.Executions().Select(line => line.Split(' ')[0]).Order());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_program_that_nobody_has_taken_over_goes_on_after_its_lease()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, s_agents);
+        string id = await swarm.DispatchAsync(
+            "a-1", "c", "--bash", "kept", ScriptFor(swarm), "--writes", "out", "--on", "b", "--lease", "0");
+        Task ReachAsync(int attempt, ActivityState state) => swarm.Queries.FollowAsync(
+            id, "a-1", s_limit, change => (change.Activity, change.Attempt, change.State) != ("kept", attempt, state));
+
+        await ReachAsync(1, ActivityState.Running);
+        Signals.Stop(swarm["b"].ProcessId);
+        await ReachAsync(2, ActivityState.Queued);
+        Signals.Continue(swarm["b"].ProcessId);
+        await ReachAsync(2, ActivityState.Running);
+        Signals.Kill(swarm["b"].ProcessId);
+        await ReachAsync(3, ActivityState.Queued);
+        await swarm["b"].StartAsync();
+        await ReachAsync(3, ActivityState.Running);
+        swarm.Open("gate");
+
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a-1")).State);
+        Assert.Equal(["kept at"], swarm.Executions());
+        Assert.Equal("before\nafter", (await swarm.RunAsync("activity", "logs", $"{id}/kept")).Output);
+        Assert.Contains("No problems were found", (await swarm.RunAsync("campaign", "analyze", id)).Output);
     }
 
     private static string ScriptFor(TestSwarm swarm) =>

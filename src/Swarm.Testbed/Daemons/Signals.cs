@@ -14,6 +14,9 @@ internal static partial class Signals
     /// <summary>Sends SIGINT to the process only.</summary>
     internal static void Interrupt(int processId) => Send(processId, 2);
 
+    /// <summary>Sends SIGTERM, as a shutdown does.</summary>
+    internal static void Terminate(int processId) => Send(processId, 15);
+
     /// <summary>Sends SIGKILL.</summary>
     internal static void Kill(int processId) => Send(processId, 9);
 

@@ -131,7 +131,7 @@ public sealed class WaitingTests
             (await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Activities[1].Note);
 
         CampaignGraph placed = Orders.Graph([], Orders.Sh("placed", "true").On("holder"));
-        await alpha.SubmitAsync(placed, allowUnplaceable: true);
+        await alpha.SubmitAsync(placed);
         await SaysAsync("'placed' .* while agent 'holder' is away.*start holder");
         Assert.Matches("while agent 'holder' is away", string.Concat(await alpha.ExplainAsync(placed.Id, "placed")));
 
@@ -140,12 +140,12 @@ public sealed class WaitingTests
         await alpha.SubmitAsync(late);
         await AssertWaitsAsync(alpha, late, "agent 'holder'");
         await SaysAsync("'soon' .* and 2 more: .*the last of them waits until");
-        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(
-            () => alpha.SubmitAsync(Orders.Graph([], Orders.Sh("there", "true").On("holder"))));
-        Assert.Matches("'holder' is stopped or unreachable", refusal.Message);
 
         await head.Client.EvictAsync(new() { Agent = "holder" });
         await SaysAsync("since agent 'holder' was evicted.*'swarm agent pardon holder', or cancel");
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(
+            () => alpha.SubmitAsync(Orders.Graph([], Orders.Sh("there", "true").On("holder"))));
+        Assert.Matches("'holder' was evicted", refusal.Message);
 
         async Task<string> ShowAsync() =>
             Assert.Single((await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Waits).Reason;

@@ -204,7 +204,7 @@ internal sealed class SubmissionHandler(
             cancellationToken);
 
     /// <summary>Checks that the owner may use the files of a campaign, and that the swarm can run it.</summary>
-    /// <returns>The warnings about activities that must go to a linked site.</returns>
+    /// <returns>The warnings about activities that wait for an agent, or must go to a linked site.</returns>
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
     internal async Task<IReadOnlyList<string>> RequireReadyAsync(
         CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken)
@@ -226,10 +226,11 @@ internal sealed class SubmissionHandler(
                 }
 
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
+                List<string> waits = [];
                 IReadOnlyList<string> problems = allowUnplaceable
-                    ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries);
+                    ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries, waits);
                 return problems.Count == 0
-                    ? SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)
+                    ? waits.Concat(SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)).ToArray()
                     : throw new SwarmException(
                         ErrorCode.NobodyCanRun,
                         "no agent in the swarm can run this campaign:\n"

@@ -13,8 +13,14 @@ internal static class Unplaceable
     private const int MaxProblems = 20;
 
     /// <summary>One sentence for each kind of such activity.</summary>
-    internal static IReadOnlyList<string> In(CampaignGraph graph, CampaignOwner owner, CoreQueries queries)
+    /// <param name="graph">The campaign.</param>
+    /// <param name="owner">Its owner.</param>
+    /// <param name="queries">The swarm.</param>
+    /// <param name="waits">Receives a warning for each absent agent that alone could run some; null for none.</param>
+    internal static IReadOnlyList<string> In(
+        CampaignGraph graph, CampaignOwner owner, CoreQueries queries, List<string>? waits = null)
     {
+        Dictionary<AgentId, string> awaited = [];
         HashSet<((string, bool, bool), Placement, Resources, TimeSpan?, string, string)> seen = [];
         List<string> problems = [];
         bool hasWorkers = queries.View.Members.Any(member => member.Capabilities.Workers is not null);
@@ -28,29 +34,45 @@ internal static class Unplaceable
 
             // Whether it may leave the site or go to a worker also depends on what else it reads and uses.
             if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0 || hasWorkers) && problems.Count < MaxProblems
-                && (FindUnreachableInput(spec, queries) ?? GetRefusals(graph, owner, spec, queries)) is { } problem)
+                && (FindUnreachableInput(spec, queries) ?? GetRefusals(graph, owner, spec, queries, awaited))
+                    is { } problem)
             {
                 problems.Add($"'{Printable.Of(spec.Name, 60)}': {problem}");
             }
         }
 
+        waits?.AddRange(awaited.Select(one =>
+            $"'{Printable.Of(one.Value, 60)}' waits for agent '{one.Key}', which is stopped or unreachable"));
         return problems;
     }
+
+    /// <summary>The agents that are away and may return. Work waits for them, whenever it was submitted.</summary>
+    internal static IEnumerable<Member> Absent(CoreQueries queries) =>
+        queries.Departures.Select(gone => gone.Member).Concat(queries.Candidates).Where(one =>
+            queries.View.Find(one.Agent) is null && one.Capabilities.EndsMicros == 0
+            && queries.GetEvictionReason(one.Agent) is null);
 
     private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
         ? []
         : activity.WithBodies().Skip(1).Select(
             nested => nested with { GeneratedBy = activity.Name, Append = activity.Append });
 
-    private static string? GetRefusals(CampaignGraph graph, CampaignOwner owner, ActivitySpec spec, CoreQueries queries)
+    private static string? GetRefusals(
+        CampaignGraph graph, CampaignOwner owner, ActivitySpec spec, CoreQueries queries,
+        Dictionary<AgentId, string> awaited)
     {
         (IReadOnlyList<Member> members, SiteQueries sites) = (queries.View.Members, queries.Sites);
         ActivitySpec here =
             members.Any(member => member.Capabilities.Workers is not null) ? KeptData.Marked(graph, spec) : spec;
         if (members.Any(member => queries.GetRefusalReason(member, owner, here) is null)
-            || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null)
-            || (spec.Append > 0 && MayReturn(owner, here, queries)))
+            || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null))
         {
+            return null;
+        }
+
+        if (Absent(queries).FirstOrDefault(one => one.Capabilities.CanRun(one.Agent, owner, here)) is { } away)
+        {
+            awaited.TryAdd(away.Agent, spec.Name);
             return null;
         }
 
@@ -71,11 +93,6 @@ internal static class Unplaceable
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
                 .Take(MaxProblems)) + RemedyFor(graph, spec, queries);
     }
-
-    // A running program must outlast the restart of an instrument's host, as a step that was submitted before does.
-    private static bool MayReturn(CampaignOwner owner, ActivitySpec spec, CoreQueries queries) =>
-        queries.Departures.Select(gone => gone.Member).Any(one => one.Capabilities.EndsMicros == 0
-            && one.Capabilities.CanRun(one.Agent, owner, spec) && queries.GetEvictionReason(one.Agent) is null);
 
     private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {
