@@ -30,10 +30,10 @@ public static class LeaseCommand
         ["back too late"] = (70, (at, agent) => new AgentFaults.Pause(at, 100 * Second, agent), 140..160),
         ["busy, back too late"] = (70, (at, agent) => new AgentFaults.Pause(at, 100 * Second, agent), null),
         ["busy, no lease"] = (20, (at, agent) => new LinkFaults.Partition(at, 20 * Second, 1 << agent, true), null),
-        ["busy, no broker"] = (70, (at, agent) => new BrokerFaults.BrokerCut(at, 200 * Second, agent), null),
+        ["busy, no broker"] = (70, (at, agent) => new BrokerFaults.BrokerCut(at, 190 * Second, agent), null),
         ["busy, crash"] = (20, (at, agent) => new AgentFaults.Crash(at, 20 * Second, agent), null),
         ["busy, reboot"] = (20, (at, agent) => new AgentFaults.DiskLoss(at, 20 * Second, agent), 40..50),
-        ["busy, taken"] = (70, (at, agent) => new AgentFaults.Pause(at, 280 * Second, agent), 295..305),
+        ["busy, taken"] = (70, (at, agent) => new AgentFaults.Pause(at, 220 * Second, agent), 275..285),
         ["byzantine"] = (70, (at, agent) => new LeaseHoarder(at, 150 * Second, agent), 140..160),
     };
 
@@ -96,7 +96,7 @@ public static class LeaseCommand
             ExpectedTime = TimeSpan.FromSeconds(JobSeconds),
             TimeLimit = TimeSpan.FromSeconds(JobSeconds + 1),
         };
-        TimeSpan busy = TimeSpan.FromSeconds(300);
+        TimeSpan busy = TimeSpan.FromSeconds(280);
         ActivitySpec other = job with { ExpectedTime = busy, TimeLimit = 2 * busy };
         ActivitySpec[] jobs = [job, .. Enumerable.Range(0, others).Select(i => other with { Name = $"other{i}" })];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "long", jobs, []);
