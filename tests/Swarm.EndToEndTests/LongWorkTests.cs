@@ -144,7 +144,8 @@ public sealed class LongWorkTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a-1")).State);
         Assert.Equal(["kept at"], swarm.Executions());
         Assert.Equal("before\nafter", (await swarm.RunAsync("activity", "logs", $"{id}/kept")).Output);
-        Assert.Contains("No problems were found", (await swarm.RunAsync("campaign", "analyze", id)).Output);
+        string analysis = (await swarm.RunAsync("campaign", "analyze", id)).Output;
+        Assert.True(analysis.Contains("No attempt of this campaign had to be repeated"), analysis);
     }
 
     private static string ScriptFor(TestSwarm swarm) =>

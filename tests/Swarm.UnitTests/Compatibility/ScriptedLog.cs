@@ -110,6 +110,11 @@ internal sealed class ScriptedLog
             script.AddFacts();
         }
 
+        if (protocol >= ProtocolVersion.KeptRuns)
+        {
+            script.AddKeptRun();
+        }
+
         script.AddMembership();
         if (protocol >= ProtocolVersion.Takeover)
         {
@@ -457,6 +462,22 @@ internal sealed class ScriptedLog
         Append("away", new LogEntry.Leaving(away.Incarnation) { IsRestart = true });
         _log.Install([_a, away, _b], _a, _b);
         TakeSnapshot();
+    }
+
+    private void AddKeptRun()
+    {
+        MemberKey late = _log.Join("late", s_offer);
+        _log.Install([_a, _b], _a, _b, late);
+        CampaignRecord campaign = Submit("kept", null, [Step("long") with { Lease = TimeSpan.Zero }]);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 0, late);
+        Append("late", new LogEntry.Running(late, [new(activity, attempt, ActivityState.Running)]));
+        _log.Install([_a, _b, late], _a, _b);
+        TakeSnapshot();
+        late = _log.Join("late", s_offer);
+        _log.Install([_a, _b], _a, _b, late);
+        Assert.Equal(ActivityState.Assigned, campaign.Activities[0].State);
+        TakeSnapshot();
+        _log.Install([_a, _b, late], _a, _b);
     }
 
     private void AddWaits()

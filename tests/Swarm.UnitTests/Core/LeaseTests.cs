@@ -105,7 +105,7 @@ public sealed class LeaseTests
         Remove();
         long until = Ledger.Awaited.Single().UntilMicros;
 
-        for (int i = 0; i < 60 && _campaign.Activities[0].State.IsOpen(); i++)
+        for (int i = 0; i < 120 && _campaign.Activities[0].State.IsOpen(); i++)
         {
             _holder = _log.Join("b");
             _log.Install([_other, _holder], _other, _holder);
@@ -113,7 +113,53 @@ public sealed class LeaseTests
         }
 
         Assert.Equal(ActivityState.Queued, _campaign.Activities[0].State);
-        Assert.InRange(_campaign.Activities[0].ReadyMicros - until, 45_000_000, 48_000_000);
+
+        // It has one wait for the report of its attempt, and one for that of the next, which keeps the run.
+        Assert.InRange(_campaign.Activities[0].ReadyMicros - until, 90_000_000, 96_000_000);
+    }
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("another agent takes it", false)]
+    [InlineData("it is canceled", false)]
+    [InlineData("its agent is evicted", false)]
+    public void A_run_may_go_on_after_its_lease_until_something_happens(string what, bool mayGoOn)
+    {
+        Start(s_job);
+        Work(ActivityState.Running, 0);
+        Remove();
+        Assert.Equal(ActivityState.Queued, _campaign.Activities[0].State);
+
+        Action happen = what switch
+        {
+            "nothing" => () => Pass(60),
+            "another agent takes it" => () => _log.Assign(_campaign.Graph, 0, _other),
+            "it is canceled" => () => _log.Read("a", new LogEntry.CampaignCanceled(_campaign.Graph.Id, "")),
+            _ => () => _log.Read("a", new LogEntry.MemberEvicted(_holder.Agent, "burnt")),
+        };
+        happen();
+
+        Assert.Equal(mayGoOn, Ledger.MayGoOn(_run.Activity, _run.Attempt));
+        Assert.Equal(mayGoOn ? [] : [(_run.Activity, _run.Attempt, _holder)], _log.LastResult.Abandoned);
+    }
+
+    [Fact]
+    public void A_kept_run_costs_no_requeue_and_has_the_lease_of_its_whole_age()
+    {
+        Start(s_job);
+        Work(ActivityState.Running, 0);
+        Remove();
+        Pass(10);
+
+        _holder = _log.Join("b");
+        _log.Install([_other], _other, _holder);
+        Assert.Equal([(_run.Activity, _run.Attempt, _holder)], _log.LastResult.Returned);
+        _run.Attempt = Ledger.AttemptOf(_run.Activity, _run.Attempt);
+        Work(ActivityState.Running, 0);
+        Remove();
+
+        Assert.Equal((2, (ushort)0, 10), (_run.Attempt.Number, _campaign.Activities[0].Releases, MinutesLeft));
+        Assert.Empty(Ledger.LostWith(_run.Activity));
     }
 
     [Fact]
