@@ -31,7 +31,7 @@ internal sealed class AgentLifetime(TimeProvider time) : ITaskSupervisor, IDispo
     /// <summary>The first request from <c>swarm agent stop</c>, or null.</summary>
     internal ShutdownRequest? Request => Volatile.Read(ref _request);
 
-    /// <summary>Whether attempts were left to the next process. Stopping or disposing the host would end them.</summary>
+    /// <summary>Whether attempts were left to the next process, so that the host must not be stopped.</summary>
     internal bool HasLeftWork { get; set; }
 
     /// <inheritdoc/>
