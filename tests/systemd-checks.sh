@@ -53,6 +53,11 @@ check_sandbox first
 if grep ' /proc/' "/proc/$agent/mounts"; then fail "the unit covers parts of /proc"; fi
 echo "ok: a job in a sandbox"
 
+# Rootless podman would leave a process behind.
+report=$(runuser -u swarm -- env XDG_STATE_HOME=/var/lib \
+  swarm agent doctor --config /etc/swarm/agent.yaml --set execution.containers=absent --output json)
+[[ $report == *"the variables of process $agent"* ]] || fail "the doctor does not use the service's variables"
+
 mkdir long
 cat >long/workflow.yml <<END
 pegasus: "5.0"
@@ -103,7 +108,13 @@ echo "ok: a clean stop"
 unset SWARM_AGENT
 export HOME='/var/lib/a 100% home'
 mkdir "$HOME"
-swarm init --name first --service
+odd=$'a "b" \\$c %d\n`e`'
+MODULEPATH=$odd CUDA_VISIBLE_DEVICES='' swarm init --name first --service
+agent=$(systemctl show swarm-agent-first --value --property MainPID)
+[ "$(sed -zn 's/^MODULEPATH=//p' "/proc/$agent/environ" | tr -d '\0')" = "$odd" ] || fail "MODULEPATH has changed"
+grep -qzx CUDA_VISIBLE_DEVICES= "/proc/$agent/environ" || fail "the empty list of GPUs is lost"
+[[ $(SLURM_CONF=x swarm agent doctor --output json) == *"process $agent; this shell differs in SLURM_CONF."* ]] \
+  || fail "the doctor does not use the service's variables"
 systemctl is-enabled swarm-agent-first
 systemctl reload swarm-agent-first
 systemctl kill --kill-who=main --signal=KILL swarm-agent-first

@@ -15,18 +15,21 @@ public sealed class SandboxedKeysTests(TestPrograms programs, ITestOutputHelper 
     {
         Directory.CreateDirectory($"{_data}/swarm/secret");
         Directory.CreateDirectory($"{_data}/other");
+        Directory.CreateDirectory($"{_data}/state/swarm/service");
         KeyValuePair<string, string?> moved = new("XDG_DATA_HOME", _data);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("a", "--set", "execution.sandbox=always", "--set", "workers.only=true");
         await swarm.AddAsync("b", new AgentLaunchOptions([], [moved], ["--set", "execution.sandbox=always"]));
         await swarm.WaitForCommonViewAsync("a", "b");
         (await swarm.RunAsync("worker", "token", "--to", "token", "--agent", "a")).AssertSuccess();
-        await using ChildProgram worker =
-            swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch"], moved);
+        await using ChildProgram worker = swarm.Home.Start(
+            ["worker", "start", "--token-file", "token", "--scratch", "scratch"],
+            moved,
+            new("XDG_STATE_HOME", $"{_data}/state"));
         swarm.Home.File("c.cs", $"""
             var c = new Swarm.Sdk.Campaign("keys");
             string look = "test -d {_data}/other && test ! -e {_data}/swarm/secret";
-            c.Bash("worker", look).On("a");
+            c.Bash("worker", look + " && test ! -e {_data}/state/swarm/service").On("a");
             c.Bash("agent", look).On("b");
             await c.DispatchAsync();
             """);

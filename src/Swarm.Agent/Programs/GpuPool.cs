@@ -41,6 +41,9 @@ internal sealed class GpuPool
     /// <summary>The variables that list the visible devices.</summary>
     internal static IReadOnlyList<string> Variables { get; } = [Cuda, Rocr, Intel];
 
+    /// <summary>The variables that a pool reads.</summary>
+    internal static IEnumerable<string> Settings => [.. Variables, IntelHierarchy];
+
     /// <summary>The pool of this process.</summary>
     internal static GpuPool OfHost(int count) => new(count, Environment.GetEnvironmentVariable, File.Exists);
 

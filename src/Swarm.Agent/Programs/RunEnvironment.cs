@@ -93,6 +93,10 @@ internal sealed class RunEnvironment
     /// <summary>The names of the site's variables that a batch job inherits.</summary>
     internal static IEnumerable<string> JobNames => [.. s_clusters, .. s_siteFolders, .. ModuleSettings];
 
+    /// <summary>The names of all variables that some program, batch job or tool gets from the agent.</summary>
+    internal static IEnumerable<string> AllNames(ExecutionOptions options) =>
+        [.. PassedNames(options), .. JobNames, .. s_condaSettings];
+
     /// <summary>The variables that this process passes to programs.</summary>
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);

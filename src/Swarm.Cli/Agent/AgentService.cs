@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Plugins;
 
@@ -14,15 +15,15 @@ internal sealed class AgentService(string name, CommandContext context)
 
     internal string LogCommand => $"journalctl --{(IsSystem ? "" : "user-")}unit {Unit}";
 
+    /// <summary>The file of its variables. They may be secret, and every user can read those of a unit.</summary>
+    internal string EnvironmentFile =>
+        Path.GetFullPath(Path.Combine(context.Locator.StateFolderOf(name), "service.env"));
+
     private static bool IsSystem => Environment.IsPrivilegedProcess;
 
     private static string[] Systemctl => IsSystem ? ["systemctl"] : ["systemctl", "--user"];
 
     private string Unit => $"swarm-agent-{name}.service";
-
-    // Every user can read a unit's own variables, and those of a proxy may hold a password.
-    private string EnvironmentFile =>
-        Path.GetFullPath(Path.Combine(context.Locator.StateFolderOf(name), "service.env"));
 
     private string UnitFile => IsSystem ? $"/etc/systemd/system/{Unit}" : Path.Combine(
         context.Variable("XDG_CONFIG_HOME") is { Length: > 0 } folder ? folder : $"{context.Variable("HOME")}/.config",
@@ -59,15 +60,12 @@ internal sealed class AgentService(string name, CommandContext context)
         config = ResolvedAgentConfig.Resolve(
             RememberedSettings.WithFixedSocket(commandLine, config, context.Locator), context);
         await RememberedSettings.SaveAsync(config, context.Locator);
-        byte[] variables = Encoding.UTF8.GetBytes(ServiceUnit.EnvironmentOf(context.Variable));
+        AgentOptions options = AgentHost.OptionsOf(config.Settings.Configuration);
+        byte[] variables = Encoding.UTF8.GetBytes(
+            ServiceEnvironment.Write(ServiceEnvironment.Select(ResolvedAgentConfig.Variables(), options)));
         await DurableFile.ReplaceAsync(EnvironmentFile, file => file.WriteAsync(variables, cancellationToken).AsTask());
 
-        string text = ServiceUnit.TextOf(
-            name,
-            AgentProgram.InstalledCommand(),
-            EnvironmentFile,
-            AgentHost.OptionsOf(config.Settings.Configuration).Grace,
-            IsSystem);
+        string text = ServiceUnit.TextOf(name, AgentProgram.InstalledCommand(), EnvironmentFile, options.Grace, IsSystem);
         Directory.CreateDirectory(Path.GetDirectoryName(UnitFile)!);
         await File.WriteAllTextAsync(UnitFile, text, cancellationToken);
         await RunAsync(

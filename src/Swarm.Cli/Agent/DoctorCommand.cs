@@ -47,14 +47,14 @@ internal static class DoctorCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
+        (ResolvedAgentConfig config, DoctorFinding[] ofService) = Resolve(options.CommandLine, context);
         context.Terminal.Warn(
             config.Settings.Notes.Concat(RememberedSettings.NotesOn(config.Settings))
                 .Select(note => note.TrimEnd('.')));
         IReadOnlyList<DoctorFinding> ofHost = await new HostChecks(config, context).RunAsync(cancellationToken);
         IReadOnlyList<DoctorFinding> ofJob =
             options.Batch is { } job ? await job.RunAsync(config, context, cancellationToken) : [];
-        DoctorFinding[] findings = [.. ofHost, .. ofJob];
+        DoctorFinding[] findings = [.. ofService, .. ofHost, .. ofJob];
         context.Output.Write(new Report()
             .Table("checks", "checks", Grid.Of(
                 findings,
@@ -80,6 +80,22 @@ internal static class DoctorCommand
     }
 
     private const string Default = "by default";
+
+    // A service sees none of the shell's variables, so its settings are read again without them.
+    private static (ResolvedAgentConfig, DoctorFinding[]) Resolve(AgentCommandLine commandLine, CommandContext context)
+    {
+        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(commandLine, context);
+        if (ServiceCheck.Find(config, context) is not { } service)
+        {
+            return (config, []);
+        }
+
+        KeyValuePair<string, string>[] shell = ResolvedAgentConfig.Variables();
+        service.Enter();
+        IEnumerable<Setting> identity = config.Settings.Effective.Where(one => one.Key is "Name" or "State");
+        config = ResolvedAgentConfig.Resolve(commandLine with { Flags = [.. commandLine.Flags, .. identity] }, context);
+        return (config, [service.Compare(shell, AgentHost.OptionsOf(config.Settings.Configuration))]);
+    }
 
     /// <summary>All settings, including those left at their defaults.</summary>
     private static IEnumerable<Setting> Settings(AgentSettings settings)

@@ -1,15 +1,8 @@
 namespace Swarm.Cli.Agent;
 
-/// <summary>The files of an agent's systemd service. <c>docs/swarm-agent.service</c> explains the settings.</summary>
+/// <summary>The unit of an agent's systemd service. <c>docs/swarm-agent.service</c> explains the settings.</summary>
 internal static class ServiceUnit
 {
-    private static readonly string[] s_variables =
-    [
-        "HOME", "PATH", "XDG_STATE_HOME", "XDG_DATA_HOME", "XDG_CACHE_HOME", "DOTNET_ROOT", "MODULESHOME", "MAMBA_EXE",
-        "CONDA_EXE", "SSL_CERT_FILE", "SSL_CERT_DIR", "http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY",
-        "HTTPS_PROXY", "NO_PROXY",
-    ];
-
     /// <summary>The unit. It names its host, because others may share the home folder.</summary>
     internal static string TextOf(
         string name, IEnumerable<string> program, string environmentFile, TimeSpan grace, bool isSystem)
@@ -50,12 +43,6 @@ internal static class ServiceUnit
             """;
     }
 
-    /// <summary>The caller's variables by which an agent finds its folders, its tools and the network.</summary>
-    internal static string EnvironmentOf(Func<string, string?> variable) => string.Concat(
-        from name in s_variables
-        let value = variable(name)
-        where !string.IsNullOrEmpty(value)
-        select $"{name}={Quote(value)}\n");
-
-    private static string Quote(string word) => $"\"{word.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    /// <summary>Quotes a word for a unit or an environment file.</summary>
+    internal static string Quote(string word) => $"\"{word.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
 }

@@ -9,7 +9,8 @@ internal sealed class HttpTransport(HttpOptions options)
 {
     private const int MaxBufferedBytes = 256 << 20;
 
-    private static readonly string[] s_variables =
+    /// <summary>The variables that name a proxy.</summary>
+    internal static readonly string[] ProxyVariables =
         ["https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"];
 
     private readonly Lock _gate = new();
@@ -59,7 +60,7 @@ internal sealed class HttpTransport(HttpOptions options)
 
     /// <summary>Which proxy is used, without its login.</summary>
     internal string Describe() =>
-        s_variables.Select(Environment.GetEnvironmentVariable).Prepend(options.Proxy)
+        ProxyVariables.Select(Environment.GetEnvironmentVariable).Prepend(options.Proxy)
             .FirstOrDefault(one => !string.IsNullOrEmpty(one)) is { } proxy
             ? $"through the proxy {proxy[(proxy.LastIndexOf('@') + 1)..]}" : "without a proxy";
 

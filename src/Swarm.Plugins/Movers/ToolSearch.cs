@@ -3,13 +3,14 @@ namespace Swarm.Plugins.Movers;
 /// <summary>Finds the programs that movers run, and builds their environment.</summary>
 internal static class ToolSearch
 {
-    private static readonly string[] s_passed = ["PATH", "HOME", "USER", "LOGNAME", "SSH_AUTH_SOCK", "TMPDIR"];
+    /// <summary>The agent's variables that a tool gets.</summary>
+    internal static readonly string[] Passed = ["PATH", "HOME", "USER", "LOGNAME", "SSH_AUTH_SOCK", "TMPDIR"];
 
     /// <summary>A tool's environment: the variables that it needs to find its keys, and a fixed locale.</summary>
     internal static Dictionary<string, string> Environment()
     {
         Dictionary<string, string> variables = new(StringComparer.Ordinal) { ["LC_ALL"] = "C.UTF-8" };
-        foreach (string name in s_passed)
+        foreach (string name in Passed)
         {
             if (System.Environment.GetEnvironmentVariable(name) is { } value)
             {

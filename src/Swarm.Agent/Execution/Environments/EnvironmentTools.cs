@@ -17,6 +17,7 @@ internal static partial class EnvironmentTools
         "installing a conda package runs its code outside the sandbox; use a container or modules";
 
     private const string Profiles = "/etc/profile.d";
+    private const string ModulesHome = "MODULESHOME";
     private const int MaxLines = 10;
     private const int MaxLineLength = 200;
 
@@ -26,6 +27,9 @@ internal static partial class EnvironmentTools
         "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "CONDARC", "MAMBARC", "CONDA_SSL_VERIFY",
         "MAMBA_SSL_VERIFY",
     ];
+
+    /// <summary>The names of the agent's variables that only these tools use.</summary>
+    internal static IEnumerable<string> Settings => [ModulesHome, .. s_network];
 
     /// <summary>The variables of a tool that downloads.</summary>
     internal static Dictionary<string, string> NetworkVariables(ExecutionOptions options) =>
@@ -41,7 +45,7 @@ internal static partial class EnvironmentTools
 
     /// <summary>The folder of the module system; null if only the system's profile can know it.</summary>
     internal static string? ModulesHomeOf(ExecutionOptions options) =>
-        options.Modules.Home ?? Environment.GetEnvironmentVariable("MODULESHOME");
+        options.Modules.Home ?? Environment.GetEnvironmentVariable(ModulesHome);
 
     /// <summary>The shell file that defines the command <c>module</c>; null if there is none.</summary>
     internal static string? FindModuleSetup(ExecutionOptions options)

@@ -32,12 +32,14 @@ internal static class Sandbox
 
     private static readonly Lazy<bool> s_envCanSetSignals = new(EnvCanSetSignals);
 
-    /// <summary>The account's home, and the folder of its CA and user key, which may lie elsewhere.</summary>
+    /// <summary>The account's home, and the folders of its keys and its agents, which may lie elsewhere.</summary>
     internal static string[] AccountFolders() =>
     [
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
-        .. Environment.GetEnvironmentVariable("XDG_DATA_HOME") is { Length: > 0 } data
-            ? (string[])[Path.GetFullPath(Path.Combine(data, "swarm"))] : [],
+        .. from variable in (string[])["XDG_DATA_HOME", "XDG_STATE_HOME"]
+           let folder = Environment.GetEnvironmentVariable(variable)
+           where !string.IsNullOrEmpty(folder)
+           select Path.GetFullPath(Path.Combine(folder, "swarm")),
     ];
 
     /// <summary>The words before a program that show whether this host permits sandboxes.</summary>
