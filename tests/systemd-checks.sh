@@ -39,10 +39,32 @@ END
   printf '%s\n' swarm bwrap "$1" | diff - "$1/output/report" || fail "the job's output is wrong"
 }
 
+# Replaces a library of a unit's agent, as an update does. needrestart must notice that, and leave the agent alone.
+check_update() {
+  local main report library=/var/lib/libupdated.so
+  install /lib/*-linux-gnu/libutil.so.1 $library
+  mkdir "/run/systemd/system/$1.service.d"
+  printf '%s\n' '[Service]' Environment=LD_PRELOAD=$library >"/run/systemd/system/$1.service.d/library.conf"
+  systemctl daemon-reload
+  systemctl restart "$1"
+  main=$(systemctl show "$1" --property MainPID)
+  install /lib/*-linux-gnu/libutil.so.1 $library
+  report=$(needrestart -l -r a -u NeedRestart::UI::stdio 2>&1)
+  [[ $report == *"$1.service"* ]] || fail "needrestart has not noticed the update: $report"
+  [ "$(systemctl show "$1" --property MainPID)" = "$main" ] || fail "needrestart has restarted $1"
+  rm "/run/systemd/system/$1.service.d/library.conf"
+  systemctl daemon-reload
+}
+
 eval "$(sed -n '1,/^\[Unit\]/s/^#      //p' swarm-agent.service)"
 has ActiveState active || fail "the steps did not start the service"
 has UnitFileState enabled || fail "the steps did not enable the service"
+has LimitMEMLOCK infinity || fail "locked memory is limited"
+[ "$(cut -f 2 /run/nvidia | xargs)" = '0 0' ] || fail "nvidia-modprobe has run without privileges"
 echo "ok: the installation steps"
+
+check_update swarm-agent
+echo "ok: an update restarts nothing"
 
 echo 'execution.sandbox: always' >>/etc/swarm/agent.yaml
 systemctl restart swarm-agent
@@ -108,6 +130,7 @@ echo "ok: a clean stop"
 unset SWARM_AGENT
 export HOME='/var/lib/a 100% home'
 mkdir "$HOME"
+rm /etc/needrestart/conf.d/swarm-agent.conf
 odd=$'a "b" \\$c %d\n`e`'
 MODULEPATH=$odd CUDA_VISIBLE_DEVICES='' swarm init --name first --service
 agent=$(systemctl show swarm-agent-first --value --property MainPID)
@@ -116,6 +139,7 @@ grep -qzx CUDA_VISIBLE_DEVICES= "/proc/$agent/environ" || fail "the empty list o
 [[ $(SLURM_CONF=x swarm agent doctor --output json) == *"process $agent; this shell differs in SLURM_CONF."* ]] \
   || fail "the doctor does not use the service's variables"
 systemctl is-enabled swarm-agent-first
+check_update swarm-agent-first
 systemctl reload swarm-agent-first
 systemctl kill --kill-who=main --signal=KILL swarm-agent-first
 await swarm agent list
@@ -130,7 +154,9 @@ swarm invite second | as_ann swarm join --service --port 7421
 as_ann swarm agent stop
 as_ann swarm agent start --detach
 as_ann systemctl --user is-active swarm-agent-second
+echo '127.0.0.1 renamed' >>/etc/hosts
+hostname renamed
 systemctl restart "user@$(id -u ann)"
 await as_ann systemctl --user is-active swarm-agent-second
 await is_member second
-echo "ok: swarm join --service, which starts with its user's systemd"
+echo "ok: swarm join --service, which starts with its user's systemd, also under a new host name"

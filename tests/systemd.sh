@@ -56,12 +56,13 @@ make_root() {
   chmod 700 "$root/root"
 
   missing=$(apt-get install -s --no-upgrade --no-install-recommends systemd libpam-systemd dbus bubblewrap nats-server \
-    | awk '$1 == "Inst" { print $2 }')
+    needrestart | awk '$1 == "Inst" { print $2 }')
   for name in $missing; do
     (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download "$name")
     dpkg-deb --fsys-tarfile "$work/$name"_*.deb | tar -x --keep-directory-symlink -C "$root"
   done
 
+  [ ! -d /etc/needrestart ] || cp -a /etc/needrestart "$root/etc"
   cp -a /etc/{alternatives,ld.so.cache,login.defs,os-release,pam.d,security} "$root/etc"
   cp /usr/share/base-passwd/passwd.master "$root/etc/passwd"
   cp /usr/share/base-passwd/group.master "$root/etc/group"
@@ -74,6 +75,9 @@ make_root() {
     mkdir -p "$root/usr/share/dotnet"
     cp -RL "$(dirname "$(realpath "$(command -v dotnet)")")"/{host,shared} "$root/usr/share/dotnet"
   fi
+  printf '%s\n' '#!/bin/sh' 'grep -E "^(Uid|NoNewPrivs)" /proc/self/status >/run/nvidia' \
+    >"$root/usr/local/bin/nvidia-modprobe"
+  chmod 755 "$root/usr/local/bin/nvidia-modprobe"
   cp "$unit" "$root/root/swarm-agent.service"
   cp "$repository/tests/systemd-checks.sh" "$root/root"
   chown -R $first_id:$first_id "$work"

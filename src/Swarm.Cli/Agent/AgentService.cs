@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
@@ -9,6 +10,8 @@ namespace Swarm.Cli.Agent;
 /// <summary>An agent's systemd service: the system's for root, and otherwise the user's.</summary>
 internal sealed class AgentService(string name, CommandContext context)
 {
+    private const string NeedrestartFile = "/etc/needrestart/conf.d/swarm-agent.conf";
+
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(16);
 
     internal bool IsInstalled => File.Exists(EnvironmentFile) && File.Exists(UnitFile);
@@ -65,9 +68,17 @@ internal sealed class AgentService(string name, CommandContext context)
             ServiceEnvironment.Write(ServiceEnvironment.Select(ResolvedAgentConfig.Variables(), options)));
         await DurableFile.ReplaceAsync(EnvironmentFile, file => file.WriteAsync(variables, cancellationToken).AsTask());
 
-        string text = ServiceUnit.TextOf(name, AgentProgram.InstalledCommand(), EnvironmentFile, options.Grace, IsSystem);
-        Directory.CreateDirectory(Path.GetDirectoryName(UnitFile)!);
-        await File.WriteAllTextAsync(UnitFile, text, cancellationToken);
+        // Every host that shares the unit's folder would start it.
+        string? host = FileSystemKind.Of(Path.GetDirectoryName(UnitFile)!).MayBeShared ? Dns.GetHostName() : null;
+        string text =
+            ServiceUnit.TextOf(name, AgentProgram.InstalledCommand(), EnvironmentFile, options.Grace, IsSystem, host);
+        await WriteAsync(UnitFile, text, cancellationToken);
+        if (IsSystem)
+        {
+            // Also without needrestart, which may be installed later. It restarts no service of a user.
+            await WriteAsync(NeedrestartFile, $"{ServiceUnit.NeedrestartExemption}\n", cancellationToken);
+        }
+
         await RunAsync(
             [.. Systemctl, "enable", UnitFile],
             $"To do without a service, delete '{UnitFile}' and run 'swarm agent start --detach'.",
@@ -78,6 +89,12 @@ internal sealed class AgentService(string name, CommandContext context)
     /// <exception cref="HostConfigurationException">It has failed.</exception>
     internal Task StartAsync(CancellationToken cancellationToken) =>
         RunAsync([.. Systemctl, "start", Unit], $"'{LogCommand}' shows the agent's log.", cancellationToken);
+
+    private static Task WriteAsync(string file, string text, CancellationToken cancellationToken)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        return File.WriteAllTextAsync(file, text, cancellationToken);
+    }
 
     private static async Task RunAsync(string[] words, string remedy, CancellationToken cancellationToken)
     {
