@@ -147,6 +147,7 @@ echo "ok: swarm init --service"
 
 useradd --create-home ann
 as_ann() { runuser -u ann -- env --chdir=/home/ann HOME=/home/ann XDG_RUNTIME_DIR="/run/user/$(id -u ann)" "$@"; }
+printf '%s\n' '[Login]' KillUserProcesses=yes >/etc/systemd/logind.conf
 systemctl start dbus systemd-logind systemd-user-sessions
 loginctl enable-linger ann
 await as_ann systemctl --user show-environment
@@ -160,3 +161,20 @@ systemctl restart "user@$(id -u ann)"
 await as_ann systemctl --user is-active swarm-agent-second
 await is_member second
 echo "ok: swarm join --service, which starts with its user's systemd, also under a new host name"
+
+# Detaches an agent in a login of ann, and returns once logind has ended that login.
+detach_in_login() {
+  echo 'session required pam_systemd.so' | cat /etc/pam.d/runuser - >/etc/pam.d/runuser-l
+  systemd-run --quiet --wait --pipe runuser --login ann --command \
+    "swarm agent start --detach --name $1 --port 0 2>&1; grep ^0:: /proc/self/cgroup" >login.log
+  await test ! -e "/sys/fs/cgroup$(sed -n 's/^0:://p' login.log)"
+  grep -q 'is ready' login.log || fail "the agent has not started: $(cat login.log)"
+}
+
+detach_in_login kept
+as_ann swarm agent stop kept --agent kept || fail "the agent has ended with the login"
+loginctl disable-linger ann
+detach_in_login ended
+grep -q 'ends the processes of a login' login.log || fail "there was no warning: $(cat login.log)"
+if pgrep --full -- '--name ended'; then fail "logind ends no processes here"; fi
+echo "ok: a detached agent outlives the login of a user who lingers, and another user is warned"

@@ -46,7 +46,7 @@ internal sealed class AgentService(string name, CommandContext context)
             [.. Systemctl, "show-environment"],
             "A service needs systemd, and a login of your own, not su or sudo. Omit --service to do without.",
             cancellationToken);
-        if (!IsSystem && !File.Exists($"/var/lib/systemd/linger/{Environment.UserName}"))
+        if (!IsSystem && !LoginSession.Lingers)
         {
             await RunAsync(
                 ["loginctl", "--no-ask-password", "enable-linger"],

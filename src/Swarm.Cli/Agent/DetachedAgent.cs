@@ -21,7 +21,10 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
     internal async Task<int> StartAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
         long logBegins = File.Exists(config.LogFile) ? new FileInfo(config.LogFile).Length : 0;
-        using Process process = new() { StartInfo = StartOf(arguments) };
+        string[] launcher = LoginSession.Find() is { } login
+            ? await login.FindLauncherAsync(warning => context.Terminal.Warn([warning]), cancellationToken) : [];
+        using Process process =
+            new() { StartInfo = StartOf([.. launcher, .. SelfExecutable.CommandPrefix(), .. arguments]) };
         HostProgram.Start(process);
         long began = context.Time.GetTimestamp();
         try
@@ -136,10 +139,9 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         }
     }
 
-    private ProcessStartInfo StartOf(IReadOnlyList<string> arguments)
+    private ProcessStartInfo StartOf(string[] words)
     {
-        IReadOnlyList<string> self = SelfExecutable.CommandPrefix();
-        ProcessStartInfo start = new(self[0], [.. self.Skip(1), .. arguments]) { UseShellExecute = false };
+        ProcessStartInfo start = new(words[0], words[1..]) { UseShellExecute = false };
         Daemonizer.Request(start.Environment, config.LogFile);
         return start;
     }
