@@ -27,6 +27,9 @@ public sealed record MoveRequest
     /// <summary>Whether the remote location is a file rather than a folder.</summary>
     public bool IsOneFile => Files is [{ Path.Length: 0 }];
 
+    /// <summary>A file for an upload's state, which outlasts a restart of the agent; null for none.</summary>
+    internal string? StatePath { get; init; }
+
     /// <summary>The local path of a file.</summary>
     public string PathOf(RemoteFile file) => file.Path.Length == 0 ? LocalPath : Path.Combine(LocalPath, file.Path);
 }

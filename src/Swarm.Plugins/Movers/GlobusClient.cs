@@ -113,6 +113,12 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         401 => new SwarmException(
             ErrorCode.PeerRefused, $"Globus rejects this agent's tokens ({answer.Problem}); see movers.globus"),
         403 => Denied($"Globus denies access ({answer.Problem}); ask the collection's owner for permission"),
+        409 when answer.Body.Text("code") == "Conflict" => new SwarmException(
+            ErrorCode.TransferFailed,
+            $"Globus still works on another task with these paths ({answer.Problem}); wait for it, or cancel it there")
+        {
+            Outage = Outage.BusyServer,
+        },
         _ when answer.Body.Text("code") == "ExternalError.DirListingFailed.SizeLimit" => new SwarmException(
             ErrorCode.BadReference,
             $"a folder is too large for Globus to list ({answer.Problem}); name its files, or pack it"),

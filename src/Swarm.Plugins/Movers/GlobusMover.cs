@@ -106,7 +106,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             move,
             Transfer(collection, options.Collection!),
             file => Item(RefPath.Join(root, file.Path), ToCollectionPath(move.PathOf(file)), file.Digest),
-            $"{move.LocalPath}.globus",
+            new GlobusTask(_calls, $"{move.LocalPath}.globus", isUpload: false, tools),
             cancellationToken);
     }
 
@@ -118,7 +118,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             move,
             Transfer(options.Collection!, collection),
             file => Item(ToCollectionPath(move.PathOf(file)), RefPath.Join(root, file.Path), file.Digest),
-            statePath: null,
+            new GlobusTask(_calls, move.StatePath, isUpload: true, tools),
             cancellationToken);
     }
 
@@ -175,15 +175,14 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
         ["notify_on_inactive"] = false,
     };
 
-    private async ValueTask MoveAsync(
+    private static async ValueTask MoveAsync(
         MoveRequest move,
         JsonObject transfer,
         Func<RemoteFile, JsonObject> itemOf,
-        string? statePath,
+        GlobusTask task,
         CancellationToken cancellationToken)
     {
         transfer["DATA"] = new JsonArray([.. move.Files.Select(itemOf)]);
-        GlobusTask task = new(_calls, statePath, tools);
         move.Moved(await task.RunAsync(transfer, cancellationToken));
     }
 

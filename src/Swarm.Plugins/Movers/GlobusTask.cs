@@ -7,7 +7,8 @@ namespace Swarm.Plugins.Movers;
 /// One Globus transfer, from submission to completion. With a state file, the submission id is stored before
 /// submitting, so retries, even by a later process, refer to the same transfer.
 /// </summary>
-internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverTools tools)
+/// <remarks>An upload's state ends with its attempt, so no later attempt could find its task.</remarks>
+internal sealed class GlobusTask(GlobusClient calls, string? statePath, bool isUpload, MoverTools tools)
 {
     private static readonly TimeSpan s_firstPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_maxPollInterval = TimeSpan.FromSeconds(30);
@@ -35,7 +36,7 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverToo
         }
         catch (Exception failure) when (failure is OperationCanceledException
             || (failure is SwarmException known
-                && (id is not null || (statePath is null && known.Code == ErrorCode.PeerUnreachable))))
+                && (id is not null || (isUpload && known.Code == ErrorCode.PeerUnreachable))))
         {
             // Keep the state file while the task may still run, so that the next try finds it instead of submitting
             // another.

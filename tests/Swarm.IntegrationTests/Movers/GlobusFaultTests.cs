@@ -142,6 +142,20 @@ public sealed class GlobusFaultTests : TestWithPrograms, IAsyncLifetime
         Assert.Equal((Outage.BusyServer, TimeSpan.Zero), (full.Outage, _time.Skipped));
     }
 
+    [Fact]
+    public async Task An_unfinished_task_with_the_same_paths_is_awaited_like_a_busy_server()
+    {
+        // The first download gives up, and cannot cancel its task.
+        _globus.Status = "ACTIVE";
+        _globus.Override = url => Has(url, "/task/") ? (500, "{}") : null;
+        await Assert.ThrowsAsync<SwarmException>(FetchAsync);
+        File.Delete(_files.Below("data.globus"));
+
+        SwarmException conflict = await Assert.ThrowsAsync<SwarmException>(FetchAsync);
+
+        Assert.Equal((Outage.BusyServer, 1), (conflict.Outage, _globus.Conflicts));
+    }
+
     private static bool Has(string url, string part) => url.Contains(part, StringComparison.Ordinal);
 
     private Task FetchAsync() => _mover.FetchAsync(Moves.Of(Input, _files.Below("data")));

@@ -17,6 +17,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
     private readonly TempFolder _folder = new();
     private readonly ConcurrentDictionary<string, string> _tasks = new();
+    private readonly ConcurrentDictionary<string, JsonNode> _unfinished = new();
     private WebHost? _web;
     private string _token = "";
 
@@ -30,6 +31,9 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
     /// <summary>The last transfer that was submitted.</summary>
     internal JsonNode? Submitted { get; private set; }
+
+    /// <summary>The number of submissions refused because an unfinished task has the same paths.</summary>
+    internal int Conflicts { get; private set; }
 
     internal ConcurrentQueue<string> Canceled { get; } = new();
 
@@ -74,6 +78,18 @@ internal sealed class GlobusSimulator : IAsyncDisposable
         File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         globus._web = await WebHost.StartAsync(globus.AnswerAsync);
         return globus;
+    }
+
+    /// <summary>Lets the active tasks, and all later ones, succeed.</summary>
+    internal void Finish()
+    {
+        foreach (JsonNode transfer in _unfinished.Values)
+        {
+            Copy(transfer);
+        }
+
+        Status = "SUCCEEDED";
+        _unfinished.Clear();
     }
 
     public async ValueTask DisposeAsync()
@@ -154,6 +170,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
                 return (200, new JsonObject { ["DATA"] = new JsonArray([.. entries.Select(Describe)]) });
             case ("task", "cancel"):
                 Canceled.Enqueue(segments[1]);
+                _unfinished.TryRemove(segments[1], out _);
                 return (200, new JsonObject { ["code"] = "Canceled" });
             case ("task", "event_list"):
                 return (200, new JsonObject
@@ -174,21 +191,39 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     {
         Submitted = transfer;
         string submission = (string)transfer["submission_id"]!;
+        if (!_tasks.ContainsKey(submission) && _unfinished.Values.Any(other => PathsOf(other) == PathsOf(transfer)))
+        {
+            Conflicts++;
+            return (409, Error("Conflict", "A transfer with identical paths has not yet completed"));
+        }
+
         bool isNew = _tasks.TryAdd(submission, $"task-{_tasks.Count}");
         if (isNew && Status == "SUCCEEDED")
         {
-            Transfers++;
-            foreach (JsonNode? item in (JsonArray)transfer["DATA"]!)
-            {
-                string target = PlaceOf((string)transfer["destination_endpoint"]!, (string)item!["destination_path"]!);
-                Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-                File.Copy(PlaceOf((string)transfer["source_endpoint"]!, (string)item["source_path"]!), target, true);
-            }
+            Copy(transfer);
+        }
+        else if (isNew && Status == "ACTIVE")
+        {
+            _unfinished[_tasks[submission]] = transfer;
         }
 
         return LostAnswers-- > 0
             ? (503, Error("ServiceUnavailable", "try again"))
             : (202, new JsonObject { ["code"] = isNew ? "Accepted" : "Duplicate", ["task_id"] = _tasks[submission] });
+    }
+
+    private static string PathsOf(JsonNode transfer) => string.Join(
+        '\n', transfer["DATA"]!.AsArray().Select(item => $"{item!["source_path"]} {item["destination_path"]}"));
+
+    private void Copy(JsonNode transfer)
+    {
+        Transfers++;
+        foreach (JsonNode? item in (JsonArray)transfer["DATA"]!)
+        {
+            string target = PlaceOf((string)transfer["destination_endpoint"]!, (string)item!["destination_path"]!);
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(PlaceOf((string)transfer["source_endpoint"]!, (string)item["source_path"]!), target, true);
+        }
     }
 
     private string PlaceOf(string collection, string path) => collection == Own ? path : Data + path;

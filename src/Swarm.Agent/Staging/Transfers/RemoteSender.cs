@@ -22,7 +22,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
     {
         string campaign = workspace.Order.Activity.Campaign.Text;
         ILookup<string, PublishItem>? kept = null;
-        foreach (OutputPlace place in workspace.Outputs)
+        foreach ((int index, OutputPlace place) in workspace.Outputs.Index())
         {
             if (place.Ref is DataRef.Uri remote && !sent.Contains(remote))
             {
@@ -43,6 +43,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                     Remote = remote,
                     Files = [.. files.Select(FileOf)],
                     LocalPath = place.WorkPath,
+                    StatePath = Path.Combine(workspace.Root, $"upload-{index}"),
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
                 };
