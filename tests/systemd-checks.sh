@@ -104,6 +104,19 @@ kill "$program" || fail "the program has not survived"
 timeout 60 swarm campaign watch long || fail "the program was not adopted"
 echo "ok: a program outlives a reload and SIGKILL"
 
+report=$(runuser -u swarm -- env HOME=/var/lib/swarm swarm agent start --name low --port 443 2>&1) || true
+[[ $report == *'needs a privilege'* ]] || fail "the refusal of port 443 names no remedy"
+mkdir /etc/systemd/system/swarm-agent.service.d
+printf '%s\n' '[Service]' AmbientCapabilities=CAP_NET_BIND_SERVICE >/etc/systemd/system/swarm-agent.service.d/port.conf
+echo 'port: 443' >>/etc/swarm/agent.yaml
+systemctl daemon-reload
+systemctl restart swarm-agent
+check_sandbox third
+systemctl reload swarm-agent
+check_sandbox fourth
+: </dev/tcp/127.0.0.1/443
+echo "ok: sandboxes at an agent on port 443, also after a reload"
+
 runuser -u swarm -- env XDG_STATE_HOME=/var/lib XDG_RUNTIME_DIR=/run swarm ca token --for other --output quiet \
   | swarm ca join -
 swarm agent start --name other --port 0 --detach

@@ -60,13 +60,22 @@ internal static class AgentPorts
     {
         if (Probe(address, port) is { } refused)
         {
-            throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
-                ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one. "
-                    + "If 'advertise' is set, as it is after 'swarm init' or 'join', change its port too."
-                : $"{(port == 0 ? "The address" : $"Port {port} of")} {address} cannot be bound: {refused.Message}. "
-                    + "Correct 'port' or 'listen'.");
+            throw new HostConfigurationException(refused.SocketErrorCode switch
+            {
+                SocketError.AddressAlreadyInUse =>
+                    $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one. "
+                    + "If 'advertise' is set, as it is after 'swarm init' or 'join', change its port too.",
+                SocketError.AccessDenied => $"{DescribePrivileged(port)}.",
+                _ => $"{(port == 0 ? "The address" : $"Port {port} of")} {address} cannot be bound: {refused.Message}. "
+                    + "Correct 'port' or 'listen'.",
+            });
         }
     }
+
+    /// <summary>The error for a port that this account may not bind.</summary>
+    internal static string DescribePrivileged(int port) =>
+        $"Port {port} needs a privilege. Choose one above 1023, forward {port} to it and set 'advertise'; or give the "
+        + "agent's system unit AmbientCapabilities=CAP_NET_BIND_SERVICE";
 
     /// <summary>Why a port of the log's server cannot be bound; null if it can.</summary>
     internal static string? GetBrokerError(IPAddress address, string key, int port) =>

@@ -180,6 +180,10 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
                     ? DoctorFinding.Note("port", $"{port} is in use, as it should be while the agent runs")
                     : DoctorFinding.Error(
                         "port", $"{port} is in use; choose another with --port, or 0 for any free one"),
+            { SocketErrorCode: SocketError.AccessDenied } =>
+                PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive() && pid.HoldsPort(port) != false
+                    ? DoctorFinding.Note("port", $"{port} needs a privilege, which this command lacks")
+                    : DoctorFinding.Error("port", AgentPorts.DescribePrivileged(port)),
             { } refused => DoctorFinding.Error(
                 "port", $"{port} of {address}: {refused.Message}; choose another with --port, or correct 'listen'"),
         };

@@ -53,6 +53,19 @@ internal sealed class Spawner : IDisposable
     /// <returns>0, or the errno.</returns>
     internal int Start(string path, ProcessSpec process, SpawnDescriptors descriptors, out int pid)
     {
+        AmbientCapabilities.Suspend();
+        try
+        {
+            return SpawnInFolder(path, process, descriptors, out pid);
+        }
+        finally
+        {
+            AmbientCapabilities.Resume();
+        }
+    }
+
+    private int SpawnInFolder(string path, ProcessSpec process, SpawnDescriptors descriptors, out int pid)
+    {
         if (s_canChangeFolder || descriptors.Cgroup != SpawnDescriptors.InheritCgroup)
         {
             return Spawn(path, process, descriptors, out pid);
