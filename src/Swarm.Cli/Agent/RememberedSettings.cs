@@ -44,7 +44,7 @@ internal static class RememberedSettings
 
     internal static IEnumerable<string> NotesOn(AgentSettings settings) =>
         settings.SourceOf("Advertise") == SettingSource.Remembered && settings.Get("Advertise") is { } told
-        && (IsMoved(settings) || Setup.OwnAddress.IsForeign(told)
+        && (IsMoved(settings) || IsForeign(told)
             || (settings.Get("Port") is { } port && !told.EndsWith($":{port}", StringComparison.Ordinal)))
             ? [$"Peers are told the remembered address {told}. If its host or port does not lead to this agent, "
                 + "they cannot call it: change 'advertise' "
@@ -98,6 +98,9 @@ internal static class RememberedSettings
         AgentCommandLine commandLine, ResolvedAgentConfig config, AgentLocator locator) =>
         config.Socket != Path.GetFullPath(locator.SocketOf(config.Name, config.StateFolder)) ? commandLine
             : commandLine.With("Socket", Path.Combine(locator.StateFolderOf(config.Name), AgentLocator.SocketInState));
+
+    private static bool IsForeign(string endpoint) =>
+        HostPort.ReadAddress(HostPort.Read(endpoint)?.Host) is { } address && !OwnAddress.Has(address);
 
     private static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 }

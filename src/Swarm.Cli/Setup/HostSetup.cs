@@ -1,6 +1,7 @@
 using System.Net;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Users;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
@@ -42,7 +43,7 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
         IReadOnlyList<string> brokerPorts = isTrusted && !Config.IsRemembered ? NetworkDefaults.BrokerPorts : [];
         int port = Options.Port > 0 ? Options.Port
             : AgentPorts.ChooseAndSave(Config.StateFolder, IPAddress.Any, 1 + brokerPorts.Count);
-        Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member)));
+        Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member?.Host)));
         IPAddress listen = AgentHost.Validate(Options);
         AddressChecks.Require(Options, isStrict: true);
         AgentPorts.RequireFree(listen, port);

@@ -48,6 +48,9 @@ internal sealed class SeparateHosts(NamespaceHosts network) : IAsyncDisposable
         return await shell.WaitAsync(s_timeout);
     }
 
+    /// <summary>Runs shell commands as root in a host's network namespace.</summary>
+    internal Task ConfigureAsync(string host, string script) => network.RunAsync(host, script);
+
     /// <summary>Unplugs a host, ends its processes and deletes its disk.</summary>
     internal async Task DestroyAsync(string host)
     {
