@@ -24,6 +24,31 @@ public sealed class HostChangeTests
         Assert.Contains("[fd00:98::1]:7411", await RunAsync(hosts, "lab", "swarm init --accept-data-loss"));
     }
 
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats, "ip", AsRoot = true)]
+    public async Task A_new_address_is_followed_unless_it_was_set_by_hand_and_then_a_restart_cures_it()
+    {
+        await using SeparateHosts hosts = await SeparateHosts.CreateAsync("lab", "edge");
+        await RunAsync(hosts, "lab", "swarm init --accept-data-loss");
+        string invitation = await RunAsync(hosts, "lab", "swarm invite edge");
+        await RunAsync(hosts, "edge", "swarm join --set advertise=10.98.0.2:7411", invitation);
+
+        await hosts.ConfigureAsync("lab", "ip address flush dev eth0; ip address add 10.98.0.41/24 dev eth0");
+        await WaitForAsync(hosts, "edge", "swarm agent list", "10.98.0.41:7411");
+        await hosts.ConfigureAsync("edge", "ip address flush dev eth0; ip address add 10.98.0.42/24 dev eth0");
+
+        await WaitForAsync(hosts, "lab", "swarm status", "write 10.98.0.42 into its 'advertise'");
+        await RunAsync(hosts, "edge", """
+            sed -i s/10.98.0.2:/10.98.0.42:/ .local/state/swarm/edge/settings.yaml
+            swarm agent restart
+            """);
+        await WaitForAsync(hosts, "lab", "swarm status && swarm agent list", "10.98.0.42:7411");
+    }
+
+    private static Task WaitForAsync(SeparateHosts hosts, string host, string script, string text) => Until.HoldsAsync(
+        async () => (await hosts.RunAsync(host, script)).Output.Contains(text, StringComparison.Ordinal),
+        Replicas.Timeout,
+        $"'{script}' on {host} prints {text}");
+
     private static async Task<string> RunAsync(SeparateHosts hosts, string host, string script, string input = "") =>
         (await hosts.RunAsync(host, script, input)).AssertSuccess().Output;
 }

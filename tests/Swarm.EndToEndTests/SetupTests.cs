@@ -39,7 +39,7 @@ public sealed class SetupTests
 
         Done(await second.RunAsync("agent", "stop"));
         (await second.RunAsync("init")).AssertRefused(ExitCode.HostUnfit, "belongs to a swarm");
-        Assert.Contains("change 'advertise'", (await second.RunAsync("agent", "doctor", "--port", "0")).Error);
+        Assert.DoesNotContain("advertise", File.ReadAllText($"{second.StateOf("edge")}/settings.yaml"));
         Done(await second.RunAsync("agent", "start", "--detach"));
         Assert.Contains("kept", Done(await second.RunAsync("agent", "list", "-o", "json")).Output);
     }

@@ -35,7 +35,8 @@ public sealed record AgentOptions
 
     /// <summary>
     /// The <c>host:port</c> advertised to peers, if a tunnel makes it differ from the listen address. Default: the
-    /// listen address, or the host's name when listening on all addresses.
+    /// listen address. When listening on all addresses: the host's current address after 'swarm init' or 'swarm join',
+    /// and otherwise its name.
     /// </summary>
     public string? Advertise { get; init; }
 
@@ -170,6 +171,9 @@ public sealed record AgentOptions
 
     /// <summary>The address that peers are told, as <c>host:port</c>.</summary>
     internal string Endpoint => Advertise ?? new HostPort(Listen, Port).ToString();
+
+    /// <summary>The <see cref="HomeAddress"/> that <see cref="Advertise"/> follows; null if that is fixed.</summary>
+    internal System.Net.IPAddress? Home { get; init; }
 
     internal IEnumerable<RelayedAgent> Relayed => Relays.Select(RelayedAgent.Read).OfType<RelayedAgent>();
 

@@ -274,6 +274,7 @@ internal static class AgentComponents
         .AddSingleton(provider =>
             new HostUsageMeter(provider.Get<AgentFolders>(), ProcFile.Read, provider.Get<TimeProvider>()))
         .AddSingleton(CreateUsageSurvey)
+        .AddSingleton<AddressCheck>()
         .AddSingleton<HostHealth>()
         .AddSingleton<HealthSurvey>()
         .AddSingleton<ResultCheck>()

@@ -1,11 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Health;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -21,6 +23,8 @@ internal sealed class AgentRestart(
     AgentOptions options,
     ICoreReader reader,
     IEventLog eventLog,
+    LogHosting hosting,
+    AddressCheck address,
     AgentMailbox mailbox,
     Keepers keepers,
     PluginCatalog plugins,
@@ -52,7 +56,8 @@ internal sealed class AgentRestart(
             error = $"it would end '{Printable.Of(lost.Name)}', which plugin '{lost.Plugin}' cannot continue; {Drain}";
         }
 
-        if (error is null && !eventLog.IsConnected)
+        // A new process starts its own broker at the new address.
+        if (error is null && !eventLog.IsConnected && !(hosting.Standalone is not null && address.IsLost))
         {
             error = "it cannot reach the log, so a new process could not start; it rejoins by itself when that is back";
         }

@@ -72,6 +72,7 @@ public static class AgentServices
         services.AddDeferred<TriggerService>();
         services.AddDeferred<CopyService>();
         services.AddDeferred<LogLocatorService>();
+        services.AddDeferred<AddressService>();
         services.AddDeferred<BackupService>();
         services.AddDeferred<PlannerService>();
         services.AddDeferred<StandbyService>();

@@ -257,7 +257,8 @@ internal sealed class EventLogService(
     {
         IReadOnlyList<string> Urls() =>
         [
-            .. single.Host is null || hosting.IsReplicated ? [] : new[] { _location?.Broker.Url ?? single.Url },
+            .. single.Host is null || hosting.IsReplicated ? []
+                : new[] { single.LocalUrl ?? _location?.Broker.Url ?? single.Url },
             .. replicas.Current.Servers().OrderBy(server => server.Agent != options.Name)
                 .Select(server => server.Url()),
         ];

@@ -13,6 +13,9 @@ internal static partial class Log
         + "campaigns and start it, or start it and run 'swarm agent stop {Agent}'")]
     internal static partial void LeavingWork(ILogger logger, int count, string agent);
 
+    [LoggerMessage(1097, LogLevel.Warning, "this host's address is now {Address}: {Consequence}")]
+    internal static partial void AddressChanged(ILogger logger, System.Net.IPAddress address, string consequence);
+
     [LoggerMessage(EventId = 1001, Level = LogLevel.Information,
         Message = "agent {Agent} serves {Endpoint} and {Socket}")]
     internal static partial void Serving(ILogger logger, AgentId agent, string endpoint, string socket);

@@ -62,7 +62,7 @@ internal sealed class ReplicaServer : IAsyncDisposable
         System = new JetStreamAdmin(_system = Connect(_systemCertificate));
 
         BrokerConnection Connect(LocalCertificate certificate) => new(
-            new BrokerAccess(self.Url(), null, BrokerDurability.ReportedBy(identity.Agent))
+            new BrokerAccess(endpoint.LocalUrlOf(self.ClientPort), null, BrokerDurability.ReportedBy(identity.Agent))
             {
                 Host = identity.Agent,
                 Secure = BrokerTls.Secure(identity, certificate),

@@ -172,9 +172,9 @@ internal static class AgentHost
             AgentPorts.RequireFreeForMetrics(options.Metrics.Listen, metricsPort);
         }
 
+        options = HomeAddress.Apply(options with { Port = port });
         return options with
         {
-            Port = port,
             Advertise = AdvertisedBy(options, address, port),
             Fabric = options.Fabric with { Root = root },
             Record = options.Record is { } record ? RequireNew(Path.GetFullPath(record)) : null,
@@ -182,7 +182,8 @@ internal static class AgentHost
     }
 
     /// <summary>The address that peers are given; null if it is the one that the agent listens at.</summary>
-    internal static string? AdvertisedBy(AgentOptions options, IPAddress listen, int port) => options.Advertise
+    internal static string? AdvertisedBy(AgentOptions options, IPAddress listen, int port) =>
+        HomeAddress.Apply(options with { Port = port }).Advertise
         ?? (HostPort.IsWildcard(listen) ? $"{Environment.MachineName}:{port}" : null);
 
     internal static string RootOf(AgentOptions options) =>

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Configuration;
 using Swarm.Model;
@@ -51,6 +53,16 @@ internal static class RememberedSettings
                 + $"({settings.Effective.First(one => one.Key == "Advertise").Place})."]
             : [];
 
+    /// <summary>Records an <c>advertise</c> that is this host's own, so that a later process can miss it.</summary>
+    internal static void SaveOwnAddress(ResolvedAgentConfig config)
+    {
+        if (config.Settings.SourceOf("Advertise") == SettingSource.Remembered
+            && AddressOf(config.Settings.Get("Advertise") ?? "") is { } address && OwnAddress.Has(address))
+        {
+            HomeAddress.Save(config.StateFolder, address);
+        }
+    }
+
     /// <exception cref="HostConfigurationException">The settings would not do for every start.</exception>
     internal static void Validate(ResolvedAgentConfig config)
     {
@@ -99,8 +111,9 @@ internal static class RememberedSettings
         config.Socket != Path.GetFullPath(locator.SocketOf(config.Name, config.StateFolder)) ? commandLine
             : commandLine.With("Socket", Path.Combine(locator.StateFolderOf(config.Name), AgentLocator.SocketInState));
 
-    private static bool IsForeign(string endpoint) =>
-        HostPort.ReadAddress(HostPort.Read(endpoint)?.Host) is { } address && !OwnAddress.Has(address);
+    private static bool IsForeign(string endpoint) => AddressOf(endpoint) is { } address && !OwnAddress.Has(address);
+
+    private static IPAddress? AddressOf(string endpoint) => HostPort.ReadAddress(HostPort.Read(endpoint)?.Host);
 
     private static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 }

@@ -99,6 +99,7 @@ internal static class StartCommand
 
         using FileStream taken = config.AcquireLock();
         using AgentLeases leases = await AgentLeases.AcquireAsync(settings, context, cancellationToken);
+        RememberedSettings.SaveOwnAddress(config);
         PidFile.OfThisProcess.Write(config.StateFolder);
         try
         {

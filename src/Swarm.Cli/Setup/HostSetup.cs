@@ -20,6 +20,10 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
 
     internal AgentOptions Options => AgentHost.OptionsOf(Config.Settings.Configuration);
 
+    /// <summary>The address that peers are told.</summary>
+    internal string Endpoint =>
+        HomeAddress.Apply(Options).Advertise ?? new HostPort(Options.Listen, Options.Port).ToString();
+
     private string SettingsFile => RememberedSettings.FileOf(Config.Name, context.Locator);
 
     /// <summary>Completes the settings and checks the host, before a CA is made or an invitation is used.</summary>
@@ -43,7 +47,10 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
         IReadOnlyList<string> brokerPorts = isTrusted && !Config.IsRemembered ? NetworkDefaults.BrokerPorts : [];
         int port = Options.Port > 0 ? Options.Port
             : AgentPorts.ChooseAndSave(Config.StateFolder, IPAddress.Any, 1 + brokerPorts.Count);
-        Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member?.Host)));
+        IPAddress own = HostPort.ReadAddress(Config.Settings.Get("Listen")) is { } given && !HostPort.IsWildcard(given)
+            ? given : OwnAddress.Find(member?.Host);
+        Add(NetworkDefaults.For(Config.Settings, port, own));
+        HomeAddress.Save(Config.StateFolder, own);
         IPAddress listen = AgentHost.Validate(Options);
         AddressChecks.Require(Options, isStrict: true);
         AgentPorts.RequireFree(listen, port);
@@ -71,7 +78,7 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
 
     internal Report Describe(bool isTrusted) => new Report()
         .Field("agent", "agent", Config.Name)
-        .Field("endpoint", "address", Options.Advertise ?? "")
+        .Field("endpoint", "address", Endpoint)
         .Field("trusted", "trusted", Cell.Of(isTrusted))
         .Field("ports", "ports", Cell.Of([.. (isTrusted ? NetworkDefaults.BrokerPorts : []).Prepend("Port")
             .Select(key => Config.Settings.Get(key) ?? "")]))

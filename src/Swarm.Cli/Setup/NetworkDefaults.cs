@@ -16,16 +16,13 @@ internal static class NetworkDefaults
     /// <summary>The settings to add to the user's.</summary>
     /// <param name="given">The user's settings.</param>
     /// <param name="port">The agent's port.</param>
-    /// <param name="own">The address of this host.</param>
+    /// <param name="own">The address of this host. It is not a setting, because only those are fixed.</param>
     internal static IEnumerable<(string Key, string Value)> For(AgentSettings given, int port, IPAddress own)
     {
         IPAddress listen = HostPort.ReadAddress(given.Get("Listen"))
             ?? (IPAddress.IsLoopback(own) ? own
                 : own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any);
-        IEnumerable<(string Key, string Value)> derived = BrokerPorts
-            .Select((key, i) => (key, $"{port + 1 + i}"))
-            .Append(("Advertise", new HostPort($"{(HostPort.IsWildcard(listen) ? own : listen)}", port).ToString()));
-        return derived
+        return BrokerPorts.Select((key, i) => (Key: key, Value: $"{port + 1 + i}"))
             .Where(one => given.SourceOf(one.Key) is not { } source
                 || (source == SettingSource.Remembered && RememberedSettings.IsMoved(given)))
             .Concat([("Listen", $"{listen}"), ("Port", $"{port}")]);

@@ -1,4 +1,5 @@
 using System.Net;
+using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
@@ -56,10 +57,10 @@ public sealed class SetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("192.0.2.7", "tags=a", "7412 7413 7414 192.0.2.7:7411 0.0.0.0 7411")]
-    [InlineData("fd00::7", "broker.port=9000", "7413 7414 [fd00::7]:7411 :: 7411")]
+    [InlineData("192.0.2.7", "tags=a", "7412 7413 7414 0.0.0.0 7411")]
+    [InlineData("fd00::7", "broker.port=9000", "7413 7414 :: 7411")]
     [InlineData("127.0.0.1", "advertise=hub:7499", "7412 7413 7414 127.0.0.1 7411")]
-    [InlineData("192.0.2.7", "listen=192.0.2.8", "7412 7413 7414 192.0.2.8:7411 192.0.2.8 7411")]
+    [InlineData("192.0.2.7", "listen=192.0.2.8", "7412 7413 7414 192.0.2.8 7411")]
     public void Addresses_and_ports_complete_what_the_user_gave(string own, string given, string added) => Assert.Equal(
         added.Split(' '),
         NetworkDefaults.For(Resolve(given).Settings, 7411, IPAddress.Parse(own)).Select(one => one.Value));
@@ -119,8 +120,20 @@ public sealed class SetupTests : IDisposable
 
         await setup.PrepareAsync(new HostPort("127.0.0.1", 7411), isTrusted: false, CancellationToken.None);
 
-        Assert.Equal(("127.0.0.1", $"127.0.0.1:{setup.Options.Port}"), (setup.Options.Listen, setup.Options.Advertise));
+        Assert.Equal(("127.0.0.1", $"127.0.0.1:{setup.Options.Port}"), (setup.Options.Listen, setup.Endpoint));
         Assert.Contains("@founder", Assert.Single(setup.Options.Allow).Owners);
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0", null, "127.0.0.7:7500")]
+    [InlineData("0.0.0.0", "hub:7499", "hub:7499")]
+    [InlineData("127.0.0.1", null, null)]
+    public void The_address_of_the_set_up_is_advertised_unless_one_was_set(string listen, string? set, string? told)
+    {
+        HomeAddress.Save(_home.FullName, IPAddress.Parse("127.0.0.7"));
+        AgentOptions options = new() { State = _home.FullName, Listen = listen, Advertise = set };
+
+        Assert.Equal(told, AgentHost.AdvertisedBy(options, IPAddress.Parse(listen), 7500));
     }
 
     [Fact]

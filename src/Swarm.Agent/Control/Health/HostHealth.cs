@@ -36,6 +36,7 @@ internal sealed class HostHealth(
     ReceiptFile receipts,
     WorkerRequestHandler workers,
     RouteTable routes,
+    AddressCheck address,
     TimeProvider time)
 {
     private readonly string _name = options.Name;
@@ -60,6 +61,7 @@ internal sealed class HostHealth(
             {
                 options.Shift.For is null
                     ? CertificateChecks.OfAgent(identity.Credentials, replicaNames, time.GetUtcNow()) : [],
+                address.Run(),
                 CheckDisks(),
                 standby.IsStandby ? CheckStandby() : [],
                 CheckServices(active),

@@ -21,6 +21,7 @@ internal sealed class SwarmHealth(
     PeerIdentity identity,
     ICoreReader reader,
     HostHealth host,
+    AddressCheck address,
     HealthSurvey survey,
     ResultCheck results,
     PoolRequestHandler pool,
@@ -97,7 +98,7 @@ internal sealed class SwarmHealth(
         V1.NetworkPaths network = PathReports.Merge(own.Network, others.Network);
         V1.HealthFinding?[] findings =
         [
-            .. HealthFindings.OfLog(log),
+            .. HealthFindings.OfLog(log).Select(finding => log.IsAvailable ? finding : address.Explain(finding)),
             await retention,
             seen.Copies,
             .. await missing,

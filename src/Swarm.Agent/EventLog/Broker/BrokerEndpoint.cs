@@ -23,6 +23,9 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
 
     internal string UrlOf(int port) => $"tls://{Host}:{port}";
 
+    /// <summary>Where the hosting agent reaches its server, whatever becomes of the advertised address.</summary>
+    internal string LocalUrlOf(int port) => $"tls://{HostPort.OfListener(Listen, port)}";
+
     /// <summary>
     /// Renders the accounts block, which gives each key its agent's publish and subscribe permissions.
     /// </summary>

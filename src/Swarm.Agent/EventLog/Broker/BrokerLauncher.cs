@@ -120,6 +120,7 @@ internal sealed class BrokerLauncher(
                 : AcceptOrRefuse($"nats-server {Executable.Version} does not confirm sync_interval: always");
         return new BrokerAccess(Url, Token: null, durability)
         {
+            LocalUrl = endpoint.LocalUrlOf(Port),
             StoreFolder = files.Store,
             Host = endpoint.Owner,
             Secure = BrokerTls.Secure(endpoint.Identity, endpoint.Owner),
@@ -222,7 +223,7 @@ internal sealed class BrokerLauncher(
         }
 
         if (endpoint.Cluster is null
-            && !await BrokerProbe.AcceptsAsync(Url, endpoint.Identity, time, cancellationToken))
+            && !await BrokerProbe.AcceptsAsync(endpoint.LocalUrlOf(Port), endpoint.Identity, time, cancellationToken))
         {
             return "it rejects this agent's certificate";
         }

@@ -23,6 +23,9 @@ internal sealed partial record BrokerAccess(string Url, string? Token, BrokerDur
     /// </summary>
     internal Func<IReadOnlyList<string>>? CurrentUrls { get; init; }
 
+    /// <summary>The address for the hosting agent's own connection; null at other agents.</summary>
+    internal string? LocalUrl { get; init; }
+
     /// <summary>Whether the log is moving to its first replicas, which pauses writes and ends connections.</summary>
     internal Func<bool>? IsMoving { get; init; }
 
