@@ -95,7 +95,8 @@ internal static class HealthFindings
             && name != log.Leader && !log.Followers.Any(one => one.Server == name && one.IsOnline)))
         {
             // A replacement removes the old server from the cluster before the new one has its copy.
-            string replace = GetReplaceRemedy(log.Replicas, name);
+            string replace = GetReplaceRemedy(log.Replicas, name)
+                + (log.HasOperatorCa ? $"; if it was reinstalled, run 'swarm invite {name} --trusted'" : "");
             yield return log.Followers.Count > 0 && log.Followers.All(one => one.Server != name)
                 && log.Replicas.Change is not { Problem.Length: 0 }
                 ? Problem(Replica, name, $"{name} is offline, and the cluster no longer lists it", replace)

@@ -106,6 +106,38 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         await CompleteAsync(next, "after");
     }
 
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public async Task A_replica_that_is_reinstalled_or_loses_its_store_gets_a_new_copy_under_its_name()
+    {
+        await using TestHome first = new(), hpc = new(), repo = new(), reinstalled = new();
+        await InitAsync(first);
+        await JoinAsync(first, hpc, "hpc --trusted");
+        await JoinAsync(first, repo, "repo --trusted");
+        await Processes.EndAsync(repo.Folder);
+        await WaitForStatusAsync(first, "'swarm invite repo --trusted'");
+        await RunAsync(first, "agent evict repo");
+
+        (await first.RunAsync("invite", "repo")).AssertRefused(2, "Add --trusted");
+        Assert.Matches("replicated on first, hpc, repo", await JoinAsync(first, reinstalled, "repo --trusted"));
+
+        await RunAsync(hpc, "agent stop");
+        string lost = Directory.GetDirectories(hpc.StateOf("hpc"), "replica-*").Single();
+        Directory.Delete(lost, recursive: true);
+        await RunAsync(hpc, "agent start --detach");
+        await WaitForStatusAsync(first, "(?s)^(?!.*replica:).*healthy");
+        Assert.False(Directory.Exists(lost));
+
+        // The two new copies are a majority.
+        await Processes.EndAsync(first.Folder);
+        await Until.HoldsAsync(
+            async () => (await hpc.RunAsync("pool", "status")).Output.Contains("first is offline"),
+            Replicas.Timeout,
+            "the log answers without the founder");
+    }
+
+    private static Task WaitForStatusAsync(TestHome home, string pattern) => Until.HoldsAsync(
+        async () => Regex.IsMatch((await home.RunAsync("status")).Output, pattern), Replicas.Timeout, pattern);
+
     private static Task<CommandResult> InitAsync(TestHome home) => RunAsync(home, "init --name first", "", Flags);
 
     private static async Task<string> JoinAsync(TestHome owner, TestHome host, string invited) =>

@@ -117,8 +117,11 @@ internal sealed class LogStreams(
         return LacksLeader(info) ? null : new LogState(
             (long)info.State.LastSeq,
             info.State.Bytes + blobs.State.Bytes,
-            isClustered ? info.Cluster!.Leader! : "",
-            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, IsOnline(peer), (long)peer.Lag))])
+            isClustered ? ServerNames.AgentOf(info.Cluster!.Leader!) : "",
+            [
+                .. (info.Cluster?.Replicas ?? [])
+                    .Select(peer => (ServerNames.AgentOf(peer.Name), IsOnline(peer), (long)peer.Lag)),
+            ])
         {
             FirstSequence = (long)info.State.FirstSeq,
             RestoreMark = blobs.Config.Description ?? "",

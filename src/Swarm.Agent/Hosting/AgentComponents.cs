@@ -125,6 +125,7 @@ internal static class AgentComponents
             .AddSingleton<BackupSchedule>()
             .AddSingleton<StandbyBackup>()
             .AddSingleton<ReplicationPlanner>()
+            .AddSingleton<ReplicaRebuilder>()
             .AddSingleton<ReplicationController>()
             .AddSingleton<ReplicationFeed>()
             .AddSingleton<PoolRequestHandler>()

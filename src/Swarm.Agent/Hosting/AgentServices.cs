@@ -75,6 +75,7 @@ public static class AgentServices
         services.AddDeferred<AddressService>();
         services.AddDeferred<BackupService>();
         services.AddDeferred<PlannerService>();
+        services.AddDeferred<RebuildService>();
         services.AddDeferred<StandbyService>();
         services.AddDeferred<HousekeepingService>();
         if (options.Adviser.Endpoint is not null)

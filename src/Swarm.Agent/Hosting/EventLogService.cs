@@ -93,7 +93,7 @@ internal sealed class EventLogService(
         string[] seeds = [.. options.Join.Union(_seeds.Read())];
         Protocol.V1.Replica? survivor = replicas.Current.RecoveredHost();
         _recoveredMicros = replicas.Current.RecoveredMicros;
-        bool isReplica = hosting.IsReplicated && replicas.Current.Servers().Any(server => server.Agent == options.Name);
+        bool isReplica = hosting.IsReplicated && hosting.OwnServerIn(replicas.Current) is not null;
         bool isFounder = options.Pool.Url is null && !hosting.IsReplicated
             && (survivor is null ? seeds.Length == 0 : survivor.Agent == options.Name);
         LogLocation location = options.Pool.Url is { } url ? LocationAt(ConfiguredBroker(url))

@@ -22,7 +22,7 @@ internal sealed class ChangeWatchdog(
         // In a first replication only the agent that moves the log gives up, so no report can follow the commit.
         ReplicaChange change = set.Change;
         bool isAgreed = set.Agreed() is not null;
-        if (!set.HasReplica(options.Name) && (isAgreed || hosting.Standalone is null))
+        if (!set.Keeps(options.Name) && (isAgreed || hosting.Standalone is null))
         {
             return null;
         }
@@ -33,7 +33,7 @@ internal sealed class ChangeWatchdog(
         }
 
         // An agent that runs its server reports a stall itself.
-        Replica? joiner = isAgreed ? change.Offers.FirstOrDefault(offer => !set.HasReplica(offer.Agent)) : null;
+        Replica? joiner = isAgreed ? change.Offers.FirstOrDefault(offer => !set.Keeps(offer.Agent)) : null;
         if (joiner is not null && time.GetElapsedTime(_heardAt) > s_probeAfter
             && await registration.RegisterAsync(joiner, cancellationToken))
         {

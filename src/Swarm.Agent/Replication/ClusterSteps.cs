@@ -132,7 +132,7 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
     // Only the leader of the cluster lists its peers.
     private async Task<(string Leader, JsonNode[] Peers)> PeersAsync(CancellationToken cancellationToken)
     {
-        JsonNode own = await server.System.DescribeServerAsync(server.Self.Agent, cancellationToken);
+        JsonNode own = await server.System.DescribeServerAsync(server.Self.ServerName(), cancellationToken);
         string leader = (string?)own["meta_cluster"]?["leader"] is { Length: > 0 } name
             ? name : throw new NatsException("the cluster has no leader");
         JsonNode report = await server.System.DescribeServerAsync(leader, cancellationToken);

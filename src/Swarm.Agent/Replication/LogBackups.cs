@@ -236,7 +236,7 @@ internal sealed class LogBackups(
         if (hosting.Replica is { IsOpen: true } server)
         {
             await new ClusterSteps(server, time).RestoreAsync(
-                backup, [.. directory.Current.Replicas.Select(replica => replica.Agent)], cancellationToken);
+                backup, [.. directory.Current.Replicas.Select(ReplicaSets.ServerName)], cancellationToken);
         }
         else
         {

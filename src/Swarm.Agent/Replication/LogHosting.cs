@@ -6,6 +6,7 @@ using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Tls;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;
 
@@ -77,11 +78,20 @@ internal sealed class LogHosting(
     /// <summary>The point of no return of replication. The single broker is never started again.</summary>
     internal void CommitMove() => DurableFile.Replace(MovedFile, "The log is on the replicas; this store is stale.\n");
 
+    /// <summary>The server that this agent is to run; null if it has none, or has lost it.</summary>
+    internal Replica? OwnServerIn(ReplicaSet set) => set.Servers().FirstOrDefault(
+        server => server.Agent == options.Name && server.SinceMicros != LostReplicaIn(set)?.SinceMicros);
+
+    /// <summary>This agent's replica if the store or the key is gone. Its server must never start again.</summary>
+    internal Replica? LostReplicaIn(ReplicaSet set) => set.Replicas.FirstOrDefault(
+        replica => replica.Agent == options.Name && (replica.KeyPin != LocalCertificate.PinOf(identity.Credentials)
+            || !BrokerFiles.OfReplica(options.State, replica.SinceMicros).HasStore));
+
     /// <summary>Starts or stops this agent's replica, as the current replica set demands.</summary>
     /// <exception cref="SwarmException">The server cannot be started.</exception>
     internal async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        Replica? wanted = directory.Save().Servers().FirstOrDefault(replica => replica.Agent == options.Name);
+        Replica? wanted = OwnServerIn(directory.Save());
         if (Replica is { } running && running.Self.SinceMicros != wanted?.SinceMicros)
         {
             await StopReplicaAsync(cancellationToken);

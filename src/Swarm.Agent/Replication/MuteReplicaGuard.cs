@@ -62,7 +62,7 @@ internal sealed class MuteReplicaGuard(TimeProvider time, ILogger log)
     private async Task<Finding> ExamineAsync(
         ReplicaServer server, IReadOnlyList<string> servers, CancellationToken cancellationToken)
     {
-        string self = server.Self.Agent;
+        string self = server.Self.ServerName();
         if (await DescribeAsync(self) is not { } own)
         {
             return Finding.Unknown;

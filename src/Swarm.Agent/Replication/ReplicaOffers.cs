@@ -17,7 +17,7 @@ namespace Swarm.Agent.Replication;
 
 /// <summary>Checks whether this host can be a replica, and describes its server.</summary>
 internal sealed class ReplicaOffers(
-    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, RouteTable routes,
+    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, LogHosting hosting, RouteTable routes,
     ILogger<ReplicaOffers> logger)
 {
     // The oldest release on which the steps of replication were verified.
@@ -73,10 +73,14 @@ internal sealed class ReplicaOffers(
         }
     }
 
-    /// <summary>Tells the planner whether this agent is trusted, and whether its offer would succeed.</summary>
+    /// <summary>Says whether this agent is trusted, has lost its replica, and could make an offer.</summary>
     internal async Task<CandidacyReply> DescribeCandidacyAsync(CancellationToken cancellationToken)
     {
-        CandidacyReply reply = new() { GrantProof = GrantProof.Create(identity.Credentials, routes.Settings.Time) };
+        CandidacyReply reply = new()
+        {
+            GrantProof = GrantProof.Create(identity.Credentials, routes.Settings.Time),
+            LostMicros = hosting.LostReplicaIn(directory.Current)?.SinceMicros ?? 0,
+        };
         if (reply.GrantProof.Length > 0 || directory.Current.Planner == options.Name)
         {
             reply.Indirect.AddRange(
@@ -126,6 +130,7 @@ internal sealed class ReplicaOffers(
             RoutePort = PortOf(options.Broker.RoutePort, "broker.routePort", clientPort),
             KeyPin = LocalCertificate.PinOf(identity.Credentials),
             SinceMicros = requestMicros,
+            IsRebuilt = directory.Current.HasReplica(options.Name),
             Version = executable.Version.ToString(),
         };
         return ReplicaSets.IsWellFormed(offer) ? offer

@@ -156,7 +156,7 @@ internal sealed class ReplicaServer : IAsyncDisposable
             foreach (string stream in Streams)
             {
                 if ((await Admin.InfoAsync(stream, cancellationToken))?["cluster"] is { } cluster
-                    && (string?)cluster["leader"] == Self.Agent)
+                    && (string?)cluster["leader"] == Self.ServerName())
                 {
                     await Admin.StepDownAsync(stream, cancellationToken);
                 }
@@ -183,6 +183,7 @@ internal sealed class ReplicaServer : IAsyncDisposable
     {
         Replica[] servers = [.. set.Servers().Append(Self).DistinctBy(replica => replica.Agent)];
         return new ClusterConfig(
+            Self.ServerName(),
             Self.RoutePort,
             string.Join(", ", servers.Select(replica => $"\"tls://{replica.Host()}:{replica.RoutePort}\"")),
             string.Join(", ", servers.Select(replica => $"\"{replica.KeyPin}\"")),

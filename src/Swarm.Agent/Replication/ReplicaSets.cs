@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -22,9 +23,16 @@ internal static class ReplicaSets
     internal static ReplicaChange? Agreed(this ReplicaSet set) =>
         set.Change is { Problem: "" } change && change.Offers.Count == change.Agents.Count ? change : null;
 
-    /// <summary>The servers that should run: the replicas and those of an agreed change.</summary>
-    internal static IReadOnlyList<Replica> Servers(this ReplicaSet set) =>
-        [.. set.Replicas.Concat(set.Agreed()?.Offers ?? []).DistinctBy(replica => replica.Agent)];
+    /// <summary>The servers that should run: those of an agreed change, and the replicas of the other agents.</summary>
+    internal static IReadOnlyList<Replica> Servers(this ReplicaSet set)
+    {
+        IEnumerable<Replica> offers = set.Agreed()?.Offers ?? [];
+        return
+        [
+            .. set.Replicas.Select(replica => offers.FirstOrDefault(offer => offer.Agent == replica.Agent) ?? replica)
+                .Concat(offers).DistinctBy(replica => replica.Agent),
+        ];
+    }
 
     /// <summary>The agents that are believed about the log: its servers, a recovered one's host, a standby.</summary>
     internal static IEnumerable<Replica> Hosts(this ReplicaSet set) =>
@@ -40,6 +48,14 @@ internal static class ReplicaSets
 
     internal static bool HasReplica(this ReplicaSet set, string agent) =>
         set.Replicas.Any(replica => replica.Agent == agent);
+
+    /// <summary>Whether an agent has a replica that the latest change leaves as it is.</summary>
+    internal static bool Keeps(this ReplicaSet set, string agent) => set.Replicas.Any(replica => replica.Agent == agent
+        && set.Change?.Offers.Any(offer => (offer.Agent, offer.SinceMicros) == (agent, replica.SinceMicros)) != false);
+
+    /// <summary>The name by which the cluster knows a replica's server.</summary>
+    internal static string ServerName(this Replica replica) =>
+        replica.IsRebuilt ? ServerNames.OfRebuilt(replica.Agent, replica.SinceMicros) : replica.Agent;
 
     internal static string Host(this Replica replica) => HostPort.HostOf(replica.Endpoint);
 
@@ -63,9 +79,13 @@ internal static class ReplicaSets
         ReplicaSet? next = entry.BrokerMicros <= set.AsOfMicros ? null : entry.Event switch
         {
             LogEntry.ReplicasRequested requested => Apply(set, requested, entry.BrokerMicros),
-            LogEntry.ReplicaReported reported when Parse(reported) is { } report =>
-                report.Plan is { } plan ? Apply(set, plan, entry.Author.Text, entry.BrokerMicros)
-                    : Apply(set, report, entry.Author.Text),
+            LogEntry.ReplicaReported reported => Parse(reported) switch
+            {
+                null => null,
+                { Plan: { } plan } => Apply(set, plan, entry.Author.Text, entry.BrokerMicros),
+                { HasRebuild: true } report => Rebuild(set, report, entry.Author.Text, entry.BrokerMicros),
+                var report => Apply(set, report, entry.Author.Text),
+            },
             _ => null,
         };
         next?.AsOfMicros = entry.BrokerMicros;
@@ -194,6 +214,25 @@ internal static class ReplicaSets
         return next;
     }
 
+    // Another replica is believed that the agent is trusted, as it is about everything in the log that it hosts.
+    private static ReplicaSet? Rebuild(ReplicaSet set, ReplicaReport report, string author, long micros)
+    {
+        if (author == report.Rebuild || !set.HasReplica(author) || set.Change is { Problem: "" }
+            || !set.Replicas.Any(one => (one.Agent, one.SinceMicros) == (report.Rebuild, report.RequestMicros)))
+        {
+            return null;
+        }
+
+        ReplicaSet next = set.Clone();
+        next.Change = new ReplicaChange
+        {
+            RequestMicros = micros,
+            Agents = { set.Replicas.Select(replica => replica.Agent) },
+            Offers = { set.Replicas.Where(replica => replica.Agent != report.Rebuild) },
+        };
+        return next;
+    }
+
     private static ReplicaSet? Apply(ReplicaSet set, ReplicaReport report, string author)
     {
         if (set.Change is not { Problem: "" } change || change.RequestMicros != report.RequestMicros
@@ -206,7 +245,7 @@ internal static class ReplicaSets
         switch (report.KindCase)
         {
             case ReplicaReport.KindOneofCase.Offer when report.Offer.Agent == author && IsWellFormed(report.Offer)
-                && report.Offer.SinceMicros == change.RequestMicros
+                && report.Offer.SinceMicros == change.RequestMicros && report.Offer.IsRebuilt == set.HasReplica(author)
                 && change.Offers.All(offer => offer.Agent != author):
                 next.Change.Offers.Add(report.Offer);
                 return next;

@@ -102,14 +102,14 @@ internal sealed class ReplicationController(
         while (true)
         {
             Task changed = directory.Changed;
-            string[] servers = [.. directory.Current.Servers().Select(replica => replica.Agent)];
+            IReadOnlyList<Replica> servers = directory.Current.Servers();
             if (hosting.Replica is { } server)
             {
-                await guard.CheckAsync(server, servers, cancellationToken);
+                await guard.CheckAsync(server, [.. servers.Select(ReplicaSets.ServerName)], cancellationToken);
             }
 
             await WaitAsync(
-                changed, servers.Contains(options.Name) ? s_guardInterval : Timeout.InfiniteTimeSpan,
+                changed, servers.Any(one => one.Agent == options.Name) ? s_guardInterval : Timeout.InfiniteTimeSpan,
                 cancellationToken);
         }
     }
@@ -217,7 +217,7 @@ internal sealed class ReplicationController(
         ReplicaChange change = set.Change;
         bool isFirst = set.Replicas.Count == 0;
         if (hosting.Replica is not { } server
-            || (isFirst ? hosting.Standalone is null && !hosting.HasMovedLog : set.HasReplica(options.Name)))
+            || (isFirst ? hosting.Standalone is null && !hosting.HasMovedLog : set.Keeps(options.Name)))
         {
             return null;
         }
@@ -228,7 +228,7 @@ internal sealed class ReplicationController(
             ClusterSteps steps = new(server, time);
             if (!isFirst)
             {
-                await JoinAsync(steps, change, cancellationToken);
+                await JoinAsync(steps, server.Self.ServerName(), change, cancellationToken);
             }
             else if (!hosting.HasMovedLog)
             {
@@ -293,12 +293,13 @@ internal sealed class ReplicationController(
         }
     }
 
-    private async Task JoinAsync(ClusterSteps steps, ReplicaChange change, CancellationToken cancellationToken)
+    private async Task JoinAsync(
+        ClusterSteps steps, string self, ReplicaChange change, CancellationToken cancellationToken)
     {
         Log.ReplicationStep(logger, "joining the cluster");
-        await steps.AwaitClusterAsync([options.Name], cancellationToken);
-        await steps.RemoveOthersAsync(change.Agents, cancellationToken);
+        await steps.AwaitClusterAsync([self], cancellationToken);
+        await steps.RemoveOthersAsync([.. change.Offers.Select(ReplicaSets.ServerName)], cancellationToken);
         Log.ReplicationStep(logger, "copying the log");
-        await steps.AwaitCopiesAsync([options.Name], await steps.EndsAsync(cancellationToken), cancellationToken);
+        await steps.AwaitCopiesAsync([self], await steps.EndsAsync(cancellationToken), cancellationToken);
     }
 }

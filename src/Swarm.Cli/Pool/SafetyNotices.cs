@@ -26,13 +26,13 @@ internal static class SafetyNotices
                 (await client.Health.OfAgentAsync(cancellationToken))?.Findings ?? [];
             TimeSpan waited = context.Time.GetElapsedTime(began);
             bool isBusy = log is { IsAutomatic: true } and ({ IsAvailable: false } or { Pending.Problem: "" })
-                || (isTrusted && IsAwaited(log, findings, agent, waited));
+                || (isTrusted && (IsAwaited(log, findings, agent, waited) || IsRebuilt(log, agent, waited)));
             if (!isBusy || waited > s_timeout)
             {
                 Write(log, findings, context);
                 context.Terminal.WriteMessage(
                     from lost in log.Copies
-                    where isTrusted && lost.Role == "offline"
+                    where isTrusted && lost.Role == "offline" && lost.Agent != agent
                     select $"{lost.Agent} is offline. If it is gone for good, an operator runs 'swarm pool replace "
                         + $"{lost.Agent} {agent}'.");
                 return;
@@ -53,6 +53,15 @@ internal static class SafetyNotices
         log is { IsAutomatic: true, IsReplicated: false } && log.Copies.All(copy => copy.Agent != agent)
         && (!log.Trusted.Contains(agent) || (log.Trusted.Count > 1 && waited < s_settleTime)
             || (log.Standby == agent && findings.All(one => one.Check != "backup")));
+
+    // An earlier failure may still be listed when the other replicas find the reinstalled host.
+    private static bool IsRebuilt(PoolStatus log, string agent, TimeSpan waited) =>
+        log.IsReplicated && log.Copies.FirstOrDefault(copy => copy.Agent == agent) is { } own && log.Pending switch
+        {
+            null => own.Role is "offline" or "unknown",
+            { Problem: "" } => true,
+            _ => waited < s_settleTime,
+        };
 
     private static void Write(PoolStatus log, IReadOnlyList<HealthReport.Finding> findings, CommandContext context)
     {

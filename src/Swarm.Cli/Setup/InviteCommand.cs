@@ -20,6 +20,9 @@ internal static class InviteCommand
 {
     private const int MaxAsked = 16;
 
+    // The first protocol in which a replica is rebuilt under its name.
+    private const int RebuildProtocol = 24;
+
     private static readonly TimeSpan s_defaultValid = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(7);
     private static readonly TimeSpan s_userLifetime = TimeSpan.FromDays(365);
@@ -74,6 +77,7 @@ internal static class InviteCommand
         {
             Groups = options.IsUser ? [options.IsTrusted ? UserGroups.Founders : UserGroups.Sandboxed] : [],
         };
+        IReadOnlyList<AgentEntry> agents = (await client.AgentsAsync(all: true, cancellationToken)).Agents;
         byte[] check = options.IsUser ? [] : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
         Inviter inviter = new(context.Locator.UserFolder, authority, context.Time);
         (string text, Digest hash, byte[] parcel) = await inviter.InviteAsync(request, check, cancellationToken);
@@ -86,6 +90,14 @@ internal static class InviteCommand
             ValidMicros = (long)options.Valid.TotalMicroseconds,
         };
         await KeepAsync(client, invitation, cancellationToken);
+        if (!options.IsUser && agents.Any(agent => agent.Agent == options.Name && agent.State == "evicted"))
+        {
+            await client.PardonAsync(options.Name, cancellationToken);
+            context.Terminal.WriteMessage(
+                $"{options.Name} was evicted, and is now pardoned. To keep its earlier host out, run 'swarm ca revoke "
+                + $"{options.Name}' and invite it again.");
+        }
+
         Print(text, issuer, options, context);
         return ExitCode.Done;
     }
@@ -127,8 +139,14 @@ internal static class InviteCommand
         using SwarmClient client = SwarmClient.Connect(selected);
         AgentEntry[] members = [.. (await client.AgentsAsync(all: false, cancellationToken)).Agents
             .Where(agent => agent.State is "self" or "member")];
-        string[] hosts = [.. (await PoolStatus.ReadAsync(client, cancellationToken)).Copies.Select(copy => copy.Agent)];
-        RequireUnused(options, members, hosts, context);
+        PoolStatus log = await PoolStatus.ReadAsync(client, cancellationToken);
+        string[] hosts = [.. log.Copies.Select(copy => copy.Agent)];
+        RequireUnused(options, members, context);
+        if (!options.IsUser && hosts.Contains(options.Name))
+        {
+            RequireRebuild(options, log, (await client.StatusAsync(cancellationToken)).Protocol);
+        }
+
         foreach (AgentAddress address in members.Where(agent => HostPort.Read(agent.Endpoint) is not null)
             .OrderBy(agent => !hosts.Contains(agent.Agent)).ThenBy(agent => agent.Incarnation).Take(MaxAsked)
             .Select(agent => context.Locator.Locate(agent.Endpoint)[0])
@@ -154,12 +172,30 @@ internal static class InviteCommand
             + "'swarm ca delegate NAME'.");
     }
 
-    private static void RequireUnused(Options options, AgentEntry[] members, string[] hosts, CommandContext context)
+    // A reinstalled host gets a new copy of the log from the other replicas.
+    private static void RequireRebuild(Options options, PoolStatus log, int protocol)
+    {
+        string? problem = log switch
+        {
+            { IsReplicated: false } or { IsAvailable: false } =>
+                "holds the log, which does not answer without it. First do what 'swarm status' says",
+            _ when protocol < RebuildProtocol =>
+                "holds a replica of the log. Upgrade every agent, or choose another name and run 'swarm pool replace'",
+            _ when !options.IsTrusted =>
+                $"holds a replica of the log. Add --trusted, or first run 'swarm pool replace {options.Name} NEW'",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new SwarmException(ErrorCode.BadReference, $"'{options.Name}' {problem}.");
+        }
+    }
+
+    private static void RequireUnused(Options options, AgentEntry[] members, CommandContext context)
     {
         string name = options.Name;
         string? problem = options.IsUser
             ? HostEnrolment.UserIn(context.Locator.UserFolder) == name ? "is your own user. Choose another name" : null
-            : hosts.Contains(name) ? "holds the log. Choose another name, also for a host that replaces it"
             : members.Any(agent => agent.Agent == name) ? "is a running member. Choose another name, or stop it first"
             : null;
         if (problem is not null)

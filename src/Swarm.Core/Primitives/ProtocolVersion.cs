@@ -143,6 +143,9 @@ public static class ProtocolVersion
     /// <summary>The owner of a campaign that another site delegates can be sandboxed.</summary>
     public const int SandboxedGuests = 24;
 
+    /// <summary>A replica of the log that has lost its store is rebuilt under its agent's name.</summary>
+    public const int RebuiltReplicas = 24;
+
     /// <summary>The ledger decides by the facts of an outcome or a note, and no longer reads its text.</summary>
     public const int TypedStatus = 24;
 

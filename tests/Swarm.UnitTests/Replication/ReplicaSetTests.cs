@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Swarm.Agent.EventLog;
 using Swarm.Agent.Replication;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -171,6 +172,33 @@ public sealed class ReplicaSetTests
 
         AssertIgnored(() => Request("a b d"));
     }
+
+    [Fact]
+    public void Only_another_replica_has_a_lost_one_rebuilt_and_the_new_server_has_a_new_name()
+    {
+        Replicate();
+        long lost = _set.Replicas[2].SinceMicros;
+        AssertIgnored(() => Rebuild("c", "c", lost));
+        AssertIgnored(() => Rebuild("d", "c", lost));
+        AssertIgnored(() => Rebuild("a", "d", lost));
+
+        Rebuild("a", "c", lost);
+
+        AssertIgnored(() => Rebuild("b", "c", lost));
+        AssertIgnored(() => Offer("c"));
+        Report("c", new ReplicaReport { Offer = new Replica(OfferOf("c")) { IsRebuilt = true } });
+        string[] servers = ["a", "b", $"c@{_set.Change.RequestMicros}"];
+        Assert.Equal(servers, _set.Servers().Select(ReplicaSets.ServerName));
+        Assert.Equal(["a", "b"], Names.Where(_set.Keeps));
+        Complete("c");
+        Assert.Equal(servers, _set.Replicas.Select(ReplicaSets.ServerName));
+        Assert.Equal(Names, servers.Select(ServerNames.AgentOf));
+        AssertIgnored(() => Rebuild("b", "c", lost));
+    }
+
+    private void Rebuild(string author, string agent, long sinceMicros) => Apply(
+        author,
+        new LogEntry.ReplicaReported(new ReplicaReport { RequestMicros = sinceMicros, Rebuild = agent }.ToByteArray()));
 
     private void Replicate()
     {

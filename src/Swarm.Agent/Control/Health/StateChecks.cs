@@ -33,7 +33,8 @@ internal static class StateChecks
                 name,
                 $"{name} does not answer at {agent.Endpoint}",
                 isConnected
-                    ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
+                    ? $"start it or repair its network; if it was reinstalled, invite it again under its name; if it "
+                        + $"is gone for good, run 'swarm agent evict {name}'"
                     : $"this host may be the one that is cut off: check its network, and then whether {name} runs"),
             (var name, "barred") => Problem(
                 Member,

@@ -24,7 +24,7 @@ internal sealed record BrokerConfig(
         string.Create(CultureInfo.InvariantCulture, $$"""
         # Written by swarm whenever a user is added or removed. Each certificate is a user and may publish under its own
         # name only.
-        server_name: {{Quote(Endpoint.Owner.Text)}}
+        server_name: {{Quote(Cluster?.Server ?? Endpoint.Owner.Text)}}
         listen: {{Quote(new System.Net.IPEndPoint(Endpoint.Listen, Port).ToString())}}
         http: "127.0.0.1:-1"
         ports_file_dir: {{Quote(files.Ports)}}

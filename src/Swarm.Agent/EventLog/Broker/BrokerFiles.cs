@@ -52,6 +52,9 @@ internal sealed class BrokerFiles
     /// <summary>Whether the streams are stored in the legacy layout, under the global account.</summary>
     internal bool HasLegacyLayout => Directory.Exists(LegacyStreams) && !Directory.Exists(Streams);
 
+    /// <summary>Whether a server has ever run on the store.</summary>
+    internal bool HasStore => Directory.Exists(Path.Combine(Store, "jetstream"));
+
     private string LegacyStreams => Path.Combine(Store, "jetstream", "$G");
 
     private string Streams => Path.Combine(Store, "jetstream", BrokerEndpoint.LogAccount);
