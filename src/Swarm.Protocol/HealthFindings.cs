@@ -21,7 +21,8 @@ internal static class HealthFindings
     internal const string Work = "work";
     internal const string Lost = "lost";
 
-    // These two need the other members' answers, so they are not among the checks that have a gauge.
+    // These need the other members' answers, so they are not among the checks that have a gauge.
+    internal const string Clock = "clock";
     internal const string AwayResult = "result-away";
     internal const string LostResult = "result-lost";
 

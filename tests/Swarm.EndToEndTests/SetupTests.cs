@@ -63,6 +63,38 @@ public sealed class SetupTests
         Assert.Contains("no test campaign", joined.Error);
     }
 
+    [RequiresTool("nats-server", "gcc")]
+    public async Task A_join_and_the_status_name_a_wrong_clock()
+    {
+        await using TestHome first = new();
+        await using TestHome edge = new();
+        Done(await first.RunAsync(
+            "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss"));
+        string invitation = Done(await first.RunAsync("invite", "edge")).Output;
+        await using ChildProgram compiler = ChildProgram.Start(
+            ["gcc", "-shared", "-fPIC", "-o", edge.File("clock.so"), $"{SwarmBinary.Repository}/tests/shifted-clock.c"],
+            []);
+        Done(await compiler.WaitAsync(Replicas.Timeout));
+
+        Assert.Contains("this host's clock is 10 minutes behind", (await JoinAsync(-600)).Error);
+        Done(await JoinAsync(600));
+
+        CommandResult status = await first.RunAsync("status");
+        Assert.Equal(ExitCode.Failed, status.ExitCode);
+        Assert.Contains("the clock of edge is 10 minutes ahead of that of first", status.Output);
+
+        async Task<CommandResult> JoinAsync(long shiftSeconds)
+        {
+            File.WriteAllBytes(edge.File("shift"), BitConverter.GetBytes(shiftSeconds));
+            await using ChildProgram join = ChildProgram.Start(
+                [.. SwarmBinary.Command, "join", "--port", "0"],
+                [.. edge.Variables, new("LD_PRELOAD", edge.File("clock.so")), new("SHIFTED_CLOCK", edge.File("shift"))],
+                edge.Folder,
+                invitation);
+            return await join.WaitAsync(Replicas.Timeout);
+        }
+    }
+
     private static CommandResult Done(CommandResult result)
     {
         Assert.True(result.ExitCode == 0, result.Error);

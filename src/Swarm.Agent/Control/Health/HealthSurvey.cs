@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
 using Swarm.Protocol;
 using static Swarm.Protocol.HealthFindings;
 using V1 = Swarm.Protocol.V1;
@@ -8,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control.Health;
 
 /// <summary>Asks other members for their own findings and paths. One that gives none is a finding itself.</summary>
-internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
+internal sealed class HealthSurvey(PeerIdentity identity, GrpcPeerTransport peers, TimeProvider time)
 {
     private const int CallsAtOnce = 16;
     private const int MaxFindings = 100;
@@ -26,15 +28,16 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         ConcurrentQueue<AgentId> draining = [];
         ConcurrentQueue<IEnumerable<V1.LostSubmission>> lost = [];
         ConcurrentDictionary<string, V1.NetworkPaths> paths = [];
+        ConcurrentDictionary<string, TimeSpan> clocks = new() { [identity.Self.Text] = TimeSpan.Zero };
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
             async (member, token) => answers.Enqueue(time.GetElapsedTime(began) < s_limit
-                ? await AskAsync(member, workers, draining, lost, paths, token)
+                ? await AskAsync(member, workers, draining, lost, paths, clocks, token)
                 : [Unchecked(member.Agent, "others took too long")]));
         V1.SwarmHealthReply all = new()
         {
-            Findings = { answers.SelectMany(found => found) },
+            Findings = { answers.SelectMany(found => found), ClockCheck.Of(clocks) },
             Workers = { workers },
             Lost = { lost.SelectMany(found => found) },
             Network = PathReports.Merge([.. paths.Values]),
@@ -53,6 +56,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         ConcurrentQueue<AgentId> draining,
         ConcurrentQueue<IEnumerable<V1.LostSubmission>> lost,
         ConcurrentDictionary<string, V1.NetworkPaths> paths,
+        ConcurrentDictionary<string, TimeSpan> clocks,
         CancellationToken cancellationToken)
     {
         string name = member.Agent;
@@ -61,7 +65,13 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
+            DateTimeOffset sent = time.GetUtcNow();
             V1.SwarmHealthReply reply = await peers.HealthAsync(AgentId.Parse(name), member.Endpoint, either.Token);
+            if (ClockOffset.Of(reply.NowMicros, sent, time.GetUtcNow()) is { } ahead)
+            {
+                clocks[name] = ahead;
+            }
+
             foreach (V1.WorkerGroupStatus group in reply.Workers.Take(MaxFindings)
                 .Where(one => double.IsFinite(one.UsedCoreHours + one.IdleCoreHours + one.LostCoreHours)))
             {

@@ -6,6 +6,7 @@ using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Copies;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Routing;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Administration;
@@ -73,6 +74,7 @@ internal sealed class HostHealth(
             Lost = { receipts.Lost.Select(LostSubmissions.Encode) },
             Workers = { workers.Groups },
             Network = ReadPaths(),
+            NowMicros = ClockOffset.NowMicros(time),
             IsDraining = await reader.QueryAsync((core, _) => core.IsDraining, cancellationToken),
         };
     }

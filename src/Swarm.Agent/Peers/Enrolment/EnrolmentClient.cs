@@ -5,6 +5,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Trust;
@@ -147,11 +148,26 @@ internal sealed class EnrolmentClient : IDisposable
 
     private async Task RequireAuthorityAsync(EnrolmentToken token, CancellationToken cancellationToken)
     {
+        DateTimeOffset sent = _time.GetUtcNow();
         TrustList offered = await _client.TrustAsync(new TrustList(), WithDeadline(cancellationToken));
+        TimeSpan? ahead = -ClockOffset.Of(offered.NowMicros, sent, _time.GetUtcNow());
         TrustStore trust = EnrolmentValidator.Pin(offered.Text, token.Authority, _time);
+        RequireClock(ahead ?? TimeSpan.Zero, token.Kind);
         if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
         {
             throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
+        }
+    }
+
+    // A slow host rejects its new certificate. Others reject what a fast issuer or user signs.
+    private void RequireClock(TimeSpan ahead, PrincipalKind kind)
+    {
+        if (ahead.Duration() > CertificateAuthority.BackdateOf(PrincipalKind.Agent)
+            && (ahead < TimeSpan.Zero || kind != PrincipalKind.Agent))
+        {
+            throw Refuse(
+                $"this host's clock is {ClockOffset.Describe(ahead)} that of the agent at {_endpoint}: "
+                + $"{ClockOffset.Remedy} on both hosts, and try again with the same invitation or token");
         }
     }
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
@@ -80,7 +81,7 @@ internal sealed class EnrolmentService(
             trust.TryAdopt(theirs.Text);
         }
 
-        return Task.FromResult(new TrustList { Text = trust.Text });
+        return Task.FromResult(new TrustList { Text = trust.Text, NowMicros = ClockOffset.NowMicros(time) });
     }
 
     internal async Task<EnrolReply> EnrolAsync(EnrolRequest wire, ServerCallContext call)
