@@ -45,7 +45,7 @@ public sealed class SetupTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_repeated_init_keeps_the_operators_count_and_a_login_node_joins_without_a_worker()
+    public async Task A_repeated_init_keeps_the_operators_count_and_hosts_that_run_no_programs_join_untested()
     {
         await using TestHome first = new();
         await using TestHome login = new();
@@ -61,6 +61,11 @@ public sealed class SetupTests
             Done(await login.RunWithInputAsync(invitation, "join", "--port", "0", "--set", "workers.only=true"));
 
         Assert.Contains("no test campaign", joined.Error);
+        await using TestHome store = new();
+        invitation = Done(await first.RunAsync("invite", "store")).Output;
+        joined = Done(await store.RunWithInputAsync(invitation, "join", "--port", "0", "--set", "plugins=transfer"));
+        Assert.Contains("runs no programs itself", joined.Error);
+        Assert.DoesNotContain("Warning", joined.Error);
     }
 
     [RequiresTool("nats-server", "gcc")]

@@ -78,7 +78,8 @@ internal static class InviteCommand
             Groups = options.IsUser ? [options.IsTrusted ? UserGroups.Founders : UserGroups.Sandboxed] : [],
         };
         IReadOnlyList<AgentEntry> agents = (await client.AgentsAsync(all: true, cancellationToken)).Agents;
-        byte[] check = options.IsUser ? [] : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
+        byte[] check = options.IsUser || !JoinCheck.RunsOn(issuer, agents) ? []
+            : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
         Inviter inviter = new(context.Locator.UserFolder, authority, context.Time);
         (string text, Digest hash, byte[] parcel) = await inviter.InviteAsync(request, check, cancellationToken);
         V1.KeepInvitationRequest invitation = new()

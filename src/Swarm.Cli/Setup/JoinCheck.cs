@@ -17,6 +17,10 @@ internal static class JoinCheck
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Whether an agent runs its scripts. One that only moves files or submits jobs does not.</summary>
+    internal static bool RunsOn(string agent, IEnumerable<AgentEntry> agents) =>
+        agents.Any(one => one.Agent == agent && one.Plugins.Contains("shell"));
+
     internal static async Task<byte[]> SignAsync(
         SwarmClient client, string issuer, string host, CancellationToken cancellationToken)
     {

@@ -80,9 +80,14 @@ internal static class JoinCommand
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(name, setup.Config.Socket)]);
         await Pool.SafetyNotices.WriteAsync(client, name, isTrusted, context, cancellationToken);
         bool? hasPassed = null;
-        if (bool.TryParse(setup.Config.Settings.Get("Workers:Only"), out bool isWorkersOnly) && isWorkersOnly)
+        string? untested = setup.Options.Workers.Only ? "This host runs programs only on workers"
+            : !JoinCheck.RunsOn(name, (await client.AgentsAsync(all: false, cancellationToken)).Agents)
+                ? "This host runs no programs itself"
+            : enrolled.Check.IsEmpty ? "The host that invited this one runs no programs itself"
+            : null;
+        if (untested is not null)
         {
-            context.Terminal.WriteMessage("This host runs programs only on workers, so it got no test campaign.");
+            context.Terminal.WriteMessage($"{untested}, so there is no test campaign.");
         }
         else
         {
