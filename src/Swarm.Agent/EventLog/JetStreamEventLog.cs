@@ -166,8 +166,8 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         PublishAsync(
             _subjects.Of(_location.Self, entry),
             LogEntryCodec.Encode(entry),
-            // All work waits for the view that removes a failed leader's agent, so it gets an id and is resent.
-            id: entry is LogEntry.ViewInstalled ? Guid.NewGuid().ToString("N") : null,
+            // Views and joins are often sent during an election, and work waits for them. With an id they are resent.
+            id: entry is LogEntry.ViewInstalled or LogEntry.Joining ? Guid.NewGuid().ToString("N") : null,
             cancellationToken);
 
     /// <inheritdoc/>

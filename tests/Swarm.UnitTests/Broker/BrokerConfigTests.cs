@@ -3,6 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Tls;
 using Swarm.Model;
 using Swarm.UnitTests.Architecture;
 using Swarm.UnitTests.Security;
@@ -103,6 +104,20 @@ public sealed class BrokerConfigTests : IDisposable
 
         Assert.DoesNotContain("sync_interval", text, StringComparison.Ordinal);
         Assert.DoesNotContain("max_file", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_replica_ends_a_dead_route_within_seconds_and_keeps_its_pings_ahead_of_a_catch_up()
+    {
+        using LocalCertificate local = LocalCertificate.LoadOrCreate($"{_swarm.Folder}/admin.pem", TimeProvider.System);
+        BrokerConfig config = new(await CreateEndpointAsync(), 20_001, SyncAlways: true, MaxStoreBytes: null, [])
+        {
+            Cluster = new ClusterConfig("owner", 20_002, "", "", local, local, IsOpen: true),
+        };
+
+        Assert.Matches(
+            "(?s)max_outstanding_catchup: 4MB.*cluster {[^}]*ping_interval: \"2s\"\\s+ping_max: 5",
+            config.Render(new BrokerFiles("/state")));
     }
 
     private async Task<BrokerEndpoint> CreateEndpointAsync() =>

@@ -51,6 +51,7 @@ internal sealed record BrokerConfig(
 
     // Swarm certificates name no host, so "insecure" turns the host name check off. Both ends of a route accept only
     // the pinned keys, which also keeps out every other certificate of the swarm's CA.
+    // A server refuses a second route to a peer, so the pings must end a dead one before TCP's backoff has grown long.
     private string Routes() => Cluster is null ? "" : string.Create(CultureInfo.InvariantCulture, $$"""
         system_account: SYS
         cluster {
@@ -59,6 +60,8 @@ internal sealed record BrokerConfig(
           advertise: {{Quote($"{Endpoint.Host}:{Cluster.RoutePort}")}}
           no_advertise: true
           pool_size: -1
+          ping_interval: "2s"
+          ping_max: 5
           routes: [{{Cluster.Routes}}]
           tls {
             cert_file: {{Quote(Endpoint.Identity.Folder.CertificateFile)}}
@@ -72,8 +75,10 @@ internal sealed record BrokerConfig(
 
         """);
 
+    // A ping waits behind the data of a catch-up, which must therefore pass a slow link within the pings' timeout.
     private string Optional() =>
-        (MaxStoreBytes is { } bytes ? $"  max_file: {bytes}\n" : "") + (SyncAlways ? "  sync_interval: always\n" : "");
+        (MaxStoreBytes is { } bytes ? $"  max_file: {bytes}\n" : "") + (SyncAlways ? "  sync_interval: always\n" : "")
+        + (Cluster is null ? "" : "  max_outstanding_catchup: 4MB\n");
 
     /// <summary>Whether the text of a configuration has a listener at a port.</summary>
     internal static bool ListensAt(string text, int port) =>
