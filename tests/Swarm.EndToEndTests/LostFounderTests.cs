@@ -118,6 +118,8 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         await RunAsync(first, "agent evict repo");
 
         (await first.RunAsync("invite", "repo")).AssertRefused(2, "Add --trusted");
+        (await first.RunAsync("invite", "repo", "--trusted")).AssertRefused(2, "swarm agent pardon repo");
+        await RunAsync(first, "agent pardon repo");
         Assert.Matches("replicated on first, hpc, repo", await JoinAsync(first, reinstalled, "repo --trusted"));
 
         await RunAsync(hpc, "agent stop");

@@ -78,6 +78,15 @@ internal static class InviteCommand
             Groups = options.IsUser ? [options.IsTrusted ? UserGroups.Founders : UserGroups.Sandboxed] : [],
         };
         IReadOnlyList<AgentEntry> agents = (await client.AgentsAsync(all: true, cancellationToken)).Agents;
+        if (!options.IsUser && agents.Any(agent => agent.Agent == options.Name && agent.State == "evicted"))
+        {
+            // A pardon would also admit the earlier host, whose certificate may be valid.
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{options.Name}' was evicted. First run 'swarm agent pardon {options.Name}', and before that 'swarm "
+                + $"ca revoke {options.Name} --keep-enrolled' if its earlier host must stay out.");
+        }
+
         byte[] check = options.IsUser || !JoinCheck.RunsOn(issuer, agents) ? []
             : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
         Inviter inviter = new(context.Locator.UserFolder, authority, context.Time);
@@ -91,14 +100,6 @@ internal static class InviteCommand
             ValidMicros = (long)options.Valid.TotalMicroseconds,
         };
         await KeepAsync(client, invitation, cancellationToken);
-        if (!options.IsUser && agents.Any(agent => agent.Agent == options.Name && agent.State == "evicted"))
-        {
-            await client.PardonAsync(options.Name, cancellationToken);
-            context.Terminal.WriteMessage(
-                $"{options.Name} was evicted, and is now pardoned. To keep its earlier host out, run 'swarm ca revoke "
-                + $"{options.Name}' and invite it again.");
-        }
-
         Print(text, issuer, options, context);
         return ExitCode.Done;
     }

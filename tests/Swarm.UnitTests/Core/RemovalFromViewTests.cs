@@ -7,12 +7,16 @@ namespace Swarm.UnitTests.Core;
 public sealed class RemovalFromViewTests
 {
     [Fact]
-    public void Removal_from_the_view_cancels_runs_but_leaves_their_external_jobs()
+    public void After_a_removal_a_run_goes_on_until_its_activity_changes()
     {
         SoloSwarm swarm = new();
         swarm.Submit(new ActivitySpec { Name = "long", Plugin = "noop" });
         RunOrder run = Assert.Single(swarm.Runs);
         swarm.RemoveFromView();
+        Assert.Empty(swarm.Canceled);
+
+        swarm.Append(new LogEntry.CampaignCanceled(run.Activity.Campaign, ""), AgentId.Parse("other"));
+        swarm.Pass(100_000);
 
         Assert.Equal(
             new Effect.Cancel(run.Activity, run.Attempt, "this agent was removed from the view") { LeavesJobs = true },
