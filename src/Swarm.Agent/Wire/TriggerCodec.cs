@@ -36,6 +36,7 @@ internal static class TriggerCodec
         Name = terms.Name,
         ExpiresMicros = terms.ExpiresMicros,
         Concurrency = terms.Concurrency,
+        ExemptsWaiting = terms.ExemptsWaiting,
         RateCount = terms.RateCount,
         RateMicros = terms.RateMicros,
         Folder = terms.Folder?.ToString() ?? "",
@@ -143,6 +144,7 @@ internal static class TriggerCodec
     private static TriggerTerms Read(V1.TriggerTerms wire) =>
         new(wire.Name, wire.ExpiresMicros, wire.Concurrency, wire.RateCount, wire.RateMicros)
         {
+            ExemptsWaiting = wire.ExemptsWaiting,
             Folder = wire.Folder.Length == 0 ? null
                 : DataRef.Parse(wire.Folder) as DataRef.At ?? throw new FormatException(
                     $"'{Printable.Of(DataRef.Redact(wire.Folder))}' is not a folder at an agent: write AGENT://path"),

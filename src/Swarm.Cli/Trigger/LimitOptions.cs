@@ -16,7 +16,8 @@ internal sealed class LimitOptions
 
     private readonly Option<int?> _concurrency = new("--concurrency")
     {
-        Description = $"Most unfinished campaigns at a time (default: {FolderConcurrency}, or 1 with --cron)",
+        Description = $"Most unfinished campaigns at a time (default: {FolderConcurrency} besides those that wait for "
+            + "an absent host, or 1 with --cron)",
         HelpName = "N",
     };
 
@@ -58,6 +59,7 @@ internal sealed class LimitOptions
         return (settings, now) => settings with
         {
             Concurrency = concurrency ?? settings.Concurrency,
+            ExemptsWaiting = concurrency is null && settings.ExemptsWaiting,
             RateCount = rate?.Count ?? settings.RateCount,
             RatePeriod = rate?.Period ?? settings.RatePeriod,
             Expires = (now + lifetime) ?? settings.Expires,

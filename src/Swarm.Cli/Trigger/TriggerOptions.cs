@@ -93,6 +93,7 @@ internal sealed class TriggerOptions
         settings = isFolder
             ? _sets.Apply(parsed, settings) with
             {
+                ExemptsWaiting = true,
                 Folder = folder,
                 Pattern = parsed.GetRequiredValue(_pattern),
                 BatchSize = parsed.GetValue(_batch),

@@ -28,6 +28,8 @@ internal static class TriggerReports
             one => one.Settings.BatchSize > 1 ? Cell.Of(one.Settings.BatchWait) : None),
         ("settleMicros", "settle", false, one => OfFolder(one, Cell.Of(one.Settings.Settle))),
         ("concurrency", "concurrency", false, one => Cell.Of(one.Settings.Concurrency)),
+        ("exemptsWaiting", "exempts waiting", false,
+            one => one.Settings.ExemptsWaiting ? new Cell(true, "yes") : None),
         ("rateCount", "rate", false, one => new Cell(
             (long)one.Settings.RateCount,
             $"{one.Settings.RateCount} in {Quantities.Duration(one.Settings.RatePeriod)}")),

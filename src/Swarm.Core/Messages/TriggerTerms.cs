@@ -11,13 +11,16 @@ public sealed record TriggerTerms(string Name, long ExpiresMicros, int Concurren
     /// <summary>The longest name. It leaves room for the rest of a campaign id.</summary>
     public const int MaxName = 32;
 
-    /// <summary>The largest batch, and the highest concurrency.</summary>
+    /// <summary>The largest batch, and the most unfinished campaigns.</summary>
     public const int MaxCount = 1_000;
 
     /// <summary>The end of the year 2200. No time of a trigger is later, so that sums cannot overflow.</summary>
     public const long MaxMicros = 7_289_654_400_000_000;
 
     private const int MaxText = 256;
+
+    /// <summary>Whether a campaign that only waits for absent hosts is left out of the concurrency.</summary>
+    public bool ExemptsWaiting { get; init; }
 
     /// <summary>The watched folder; null for a schedule.</summary>
     public DataRef.At? Folder { get; init; }
@@ -57,6 +60,7 @@ public sealed record TriggerTerms(string Name, long ExpiresMicros, int Concurren
     {
         ExpiresMicros = ExpiresMicros,
         Concurrency = Concurrency,
+        ExemptsWaiting = ExemptsWaiting,
         RateCount = RateCount,
         RateMicros = RateMicros,
     };

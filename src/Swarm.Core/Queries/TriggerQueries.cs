@@ -26,7 +26,7 @@ public sealed class TriggerQueries
     public TriggerRecord? Find(string name) => _state.Triggers.Find(name);
 
     /// <summary>How many of a trigger's campaigns count against its concurrency limit.</summary>
-    public int Running(TriggerRecord trigger) => _state.Triggers.Unfinished(trigger).Count();
+    public int Running(TriggerRecord trigger) => _state.Triggers.Counted(trigger).Count();
 
     /// <summary>Why a trigger may not fire now; null if it may.</summary>
     public string? GetRefusalReason(TriggerRecord trigger, Instant now) =>

@@ -52,7 +52,7 @@ internal sealed partial class ReplicatedState
         Triggers.Load(from);
         if (Views.Protocol >= ProtocolVersion.DataSetTriggers)
         {
-            Triggers.LoadAdditions(from);
+            Triggers.LoadAdditions(from, Views.Protocol);
         }
 
         if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)
@@ -118,7 +118,7 @@ internal sealed partial class ReplicatedState
         Triggers.Save(to);
         if (Views.Protocol >= ProtocolVersion.DataSetTriggers)
         {
-            Triggers.SaveAdditions(to);
+            Triggers.SaveAdditions(to, Views.Protocol);
         }
 
         if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)

@@ -9,6 +9,9 @@ namespace Swarm.Sdk.Views;
 internal sealed record TriggerSettings(
     string Name, DateTimeOffset Expires, int Concurrency, int RateCount, TimeSpan RatePeriod)
 {
+    /// <summary>Whether a campaign that only waits for absent hosts is left out of the concurrency.</summary>
+    internal bool ExemptsWaiting { get; init; }
+
     /// <summary>The watched folder; empty for a schedule.</summary>
     internal string Folder { get; init; } = "";
 

@@ -93,6 +93,7 @@ internal sealed class TriggerClient(FailoverConnection connection)
         Name = settings.Name,
         ExpiresMicros = MicrosOf(settings.Expires - DateTimeOffset.UnixEpoch),
         Concurrency = settings.Concurrency,
+        ExemptsWaiting = settings.ExemptsWaiting,
         RateCount = settings.RateCount,
         RateMicros = MicrosOf(settings.RatePeriod),
         Folder = settings.Folder,
@@ -117,6 +118,7 @@ internal sealed class TriggerClient(FailoverConnection connection)
         TriggerSettings settings = new(
             terms.Name, TimeOf(terms.ExpiresMicros), terms.Concurrency, terms.RateCount, SpanOf(terms.RateMicros))
         {
+            ExemptsWaiting = terms.ExemptsWaiting,
             Folder = terms.Folder,
             Pattern = terms.Pattern,
             BatchSize = terms.BatchSize,

@@ -20,7 +20,7 @@ internal sealed class TriggerChecker
     /// <summary>Checks an entry against the events of the first process that applied it.</summary>
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
     {
-        (MemberView view, long micros) = (queries.View, queries.BrokerMicros);
+        long micros = queries.BrokerMicros;
         bool isApplied = !events.Any(seen => seen is AgentEvent.EntryIgnored);
         string? wrong = entry.Event switch
         {
@@ -33,10 +33,16 @@ internal sealed class TriggerChecker
                     ? null : $"trigger {added.Trigger.Terms.Name} was added again",
             LogEntry.TriggerRequested requested when isApplied => Change(requested, micros),
             LogEntry.CampaignSubmitted { Firing: not null } fired =>
-                Fire(fired, entry.Author, isApplied, view, micros)
+                Fire(fired, entry.Author, isApplied, queries)
                 ?? (isApplied ? CheckFiles(fired.Firing, queries) : null),
             _ => null,
         };
+        if (isApplied && ((entry.Event as LogEntry.TriggerAdded)?.Trigger
+            ?? (entry.Event as LogEntry.TriggerUpdated)?.Trigger) is { Terms: var terms } && wrong is null)
+        {
+            _triggers[terms.Name].ExemptsWaiting = terms.ExemptsWaiting && queries.Protocol >= 24;
+        }
+
         if (entry.Event is LogEntry.CampaignRetried retried && isApplied && queries.Protocol >= 20)
         {
             _unfinished.Add(retried.Campaign);
@@ -94,10 +100,13 @@ internal sealed class TriggerChecker
         return before == TriggerAction.Remove ? $"the removed trigger {requested.Name} obeys a request" : null;
     }
 
-    private string? Fire(LogEntry.CampaignSubmitted fired, AgentId author, bool isApplied, MemberView view, long micros)
+    private string? Fire(LogEntry.CampaignSubmitted fired, AgentId author, bool isApplied, CoreQueries queries)
     {
+        long micros = queries.BrokerMicros;
         History trigger = _triggers[fired.Firing!.Trigger.Terms.Name];
-        string? broken = BrokenRule(trigger, fired, author, view, micros);
+        int counted = trigger.Firings.Count(one => Counts(trigger, one.Firing.Campaign, queries));
+        string? broken = BrokenRule(trigger, fired, author, queries.View, micros)
+            ?? (counted >= trigger.Current.Terms.Concurrency ? "too many are unfinished" : null);
         if (isApplied)
         {
             trigger.Firings.Add((fired.Firing, micros));
@@ -110,7 +119,12 @@ internal sealed class TriggerChecker
             : $"the valid firing {fired.Graph.Id} was ignored";
     }
 
-    private string? BrokenRule(
+    // A campaign has work for any agent, and perhaps a copy for one that never comes.
+    private bool Counts(History trigger, CampaignId id, CoreQueries queries) => _unfinished.Contains(id)
+        && !(trigger.ExemptsWaiting && queries.Find(id)!.Activity(0) is var work
+            && (work.State.IsFinal() || work.Facts.Wait?.Kind == WaitKind.Lease));
+
+    private static string? BrokenRule(
         History trigger, LogEntry.CampaignSubmitted fired, AgentId author, MemberView view, long micros)
     {
         (TriggerFiring firing, TriggerTerms terms) = (fired.Firing!, trigger.Current.Terms);
@@ -128,7 +142,6 @@ internal sealed class TriggerChecker
                 ? $"{author} may not fire it"
             : terms.Folder is null && (firing.DueMicros > micros || firing.DueMicros <= trigger.SkippedMicros
                 || earlier.Any(one => one.DueMicros >= firing.DueMicros)) ? "its time is not due"
-            : earlier.Count(one => _unfinished.Contains(one.Campaign)) >= terms.Concurrency ? "too many are unfinished"
             : InPeriod(trigger, terms.RateMicros, micros) >= terms.RateCount ? "it exceeds the rate"
             : null;
     }
@@ -152,6 +165,8 @@ internal sealed class TriggerChecker
         internal TriggerAction LastAction { get; set; } = TriggerAction.Resume;
 
         internal TriggerDefinition Current { get; set; } = Added.Trigger;
+
+        internal bool ExemptsWaiting { get; set; }
 
         internal long UpdatedMicros { get; set; }
 

@@ -57,6 +57,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             BatchSize = 1 + (int)rng.Below(3),
             Sets = rng.Below(2) == 0 ? new DataSetTerms("done", "", 1) : null,
         };
+        files = files with { ExemptsWaiting = files.BatchSize != 2 };
         TriggerTerms schedule = new("schedule", expiresMicros, 2, 100, 60_000_000) { Cron = "* * * * * *" };
         return [new(files, Digest.Of([1]), default), new(schedule, Digest.Of([2]), default)];
     }
@@ -78,6 +79,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
 
         CampaignOwner other = new("other", []);
         TriggerTerms terms = trigger.Terms with { Concurrency = 1 + (int)rng.Below(3) };
+        terms = terms with { ExemptsWaiting = terms.BatchSize > 0 && terms.Concurrency != 3 };
         TriggerDefinition definition = new(terms, Digest.Of(BitConverter.GetBytes(rng.Next())), default);
         LogEntry.TriggerUpdated valid = new(definition, s_owner) { Requester = new(s_owner, world.Clock.Now) };
         return rng.Below(8) switch
@@ -126,7 +128,9 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             ExpectedTime = TimeSpan.FromMilliseconds(100 + rng.Below(2000)),
             TimeLimit = TimeSpan.FromSeconds(5),
         };
-        CampaignGraph template = CampaignGraph.Create(CampaignId.Parse("template"), "template", [work], []);
+        ActivitySpec copy = new() { Name = "copy", Plugin = "noop", Placement = Placement.Parse("absent") };
+        ActivitySpec[] steps = trigger.Terms.ExemptsWaiting && trigger.Fired % 3 != 2 ? [work, copy] : [work];
+        CampaignGraph template = CampaignGraph.Create(CampaignId.Parse("template"), "template", steps, []);
         return new(TriggerTemplate.Instantiate(template, firing), trigger.Definition.Digest)
         {
             Owner = rng.Below(20) == 0 ? s_owner with { Proof = new([], new byte[] { 2 }) } : s_owner,

@@ -263,6 +263,28 @@ public sealed class TriggerRuleTests
         Assert.Equal(fires, Applies(TriggerSamples.Fire(Frames, s_file)));
     }
 
+    [Theory]
+    [InlineData(ProtocolVersion.ExemptWaits, true, TriggerTerms.MaxCount)]
+    [InlineData(ProtocolVersion.ExemptWaits, false, 4)]
+    [InlineData(ProtocolVersion.ExemptWaits - 1, true, 4)]
+    public void Campaigns_that_wait_for_an_absent_agent_fill_only_an_exact_limit(int protocol, bool exempts, int most)
+    {
+        _log.Found("a", protocol);
+        TriggerTerms terms = TriggerSamples.Folder with { Concurrency = 4, ExemptsWaiting = exempts };
+        ActivitySpec copy = TriggerSamples.Reader with { Placement = Placement.Parse("archive") };
+        Assert.True(Applies(new LogEntry.TriggerAdded(TriggerSamples.Define(terms, copy), CampaignOwner.Local)));
+
+        Assert.Equal(most, Enumerable.Range(0, most + 1).Count(_ => Applies(TriggerSamples.Fire(Frames, s_file))));
+    }
+
+    [Fact]
+    public void Campaigns_that_can_run_fill_the_default_limit()
+    {
+        Begin(TriggerSamples.Folder with { Concurrency = 4, ExemptsWaiting = true });
+
+        Assert.Equal(4, Enumerable.Range(0, 5).Count(_ => Applies(TriggerSamples.Fire(Frames, s_file))));
+    }
+
     private void Begin(TriggerTerms terms)
     {
         _log.Found("a");

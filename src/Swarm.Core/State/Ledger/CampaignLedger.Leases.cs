@@ -188,15 +188,17 @@ internal sealed partial class CampaignLedger
     private bool CanMove(CampaignRecord campaign, int index)
     {
         (AgentId holder, ActivitySpec spec) = (campaign.Activities[index].Holder.Agent, campaign.Spec(index));
-        return (View.Members.Any(CouldRun) || Sites.CouldHost(campaign, spec)) && !spec.Inputs.Any(IsOnlyAtHolder);
-
-        bool CouldRun(Member other) => other.Agent != holder
-            && (other.Capabilities.CanRun(other.Agent, campaign.Owner, spec)
-                || other.Capabilities.Pilots?.From(other.Capabilities).CanRun(default, campaign.Owner, spec) == true);
+        return HasPlace(campaign, spec, holder) && !spec.Inputs.Any(IsOnlyAtHolder);
 
         bool IsOnlyAtHolder(ActivityInput input) => input.Ref is DataRef.At { Place: var place }
             && _capabilitiesOf(holder)?.MatchesPlacement(holder, place) == true && View.MembersAt(place).Count == 0;
     }
+
+    private bool HasPlace(CampaignRecord campaign, ActivitySpec spec, AgentId besides) =>
+        View.Members.Any(other => other.Agent != besides
+            && (other.Capabilities.CanRun(other.Agent, campaign.Owner, spec)
+                || other.Capabilities.Pilots?.From(other.Capabilities).CanRun(default, campaign.Owner, spec) == true))
+        || Sites.CouldHost(campaign, spec);
 
     private void SaveLeases(SnapshotWriter to) => to
         .AddSorted(_leases, (activity, lease) => lease.Save(to.Add(activity)))

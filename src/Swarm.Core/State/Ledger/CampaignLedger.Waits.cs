@@ -51,6 +51,28 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    /// <summary>Whether a campaign can do nothing until an absent agent or server returns.</summary>
+    internal bool OnlyAwaitsHosts(CampaignRecord campaign)
+    {
+        bool awaits = false;
+        for (int i = 0; i < campaign.Activities.Length; i++)
+        {
+            ActivityState state = campaign.Activities[i].State;
+            if (campaign.NoteOf(i).Facts.Wait?.Kind
+                    is WaitKind.Agent or WaitKind.Server or WaitKind.BatchSystem or WaitKind.Lease
+                || (state == ActivityState.Queued && !HasPlace(campaign, campaign.Spec(i), besides: default)))
+            {
+                awaits = true;
+            }
+            else if (state == ActivityState.Queued || state.IsOpen())
+            {
+                return false;
+            }
+        }
+
+        return awaits;
+    }
+
     private bool IsAbsent(Placement? source) => source is not null && View.MembersAt(source).Count == 0
         && !(AgentId.TryParse(source.Agent, out AgentId named) && _isEvicted(named));
 

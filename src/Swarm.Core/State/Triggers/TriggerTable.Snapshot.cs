@@ -20,27 +20,31 @@ internal sealed partial class TriggerTable
         from.Each(() => _removed.Add(from.Digest(), from.Int64()));
     }
 
-    /// <summary>Saves what protocol 17 adds to each trigger.</summary>
-    internal void SaveAdditions(SnapshotWriter to)
+    /// <summary>Saves what protocols 17 and 24 add to each trigger.</summary>
+    internal void SaveAdditions(SnapshotWriter to, int protocol)
     {
         foreach (TriggerRecord trigger in All)
         {
             to.AddOptional(
                 trigger.Terms.Sets, sets => to.Add(sets.Marker).Add(sets.Suffixes).Add(sets.IncompleteMicros));
             to.Add(trigger.Origin.Digest).Add(trigger.Origin.Micros);
+            if (protocol >= ProtocolVersion.ExemptWaits)
+            {
+                to.Add(trigger.Terms.ExemptsWaiting);
+            }
         }
     }
 
-    internal void LoadAdditions(SnapshotReader from)
+    internal void LoadAdditions(SnapshotReader from, int protocol)
     {
         foreach (TriggerRecord trigger in All.ToList())
         {
             DataSetTerms? sets = from.Optional(() => new DataSetTerms(from.Text(), from.Text(), from.Int64()));
-            _triggers[trigger.Terms.Name] = trigger with
-            {
-                Definition = trigger.Definition with { Terms = trigger.Terms with { Sets = sets } },
-                Origin = (from.Digest(), from.Int64()),
-            };
+            (Digest, long) origin = (from.Digest(), from.Int64());
+            bool exempts = protocol >= ProtocolVersion.ExemptWaits && from.Flag();
+            TriggerTerms terms = trigger.Terms with { Sets = sets, ExemptsWaiting = exempts };
+            _triggers[terms.Name] =
+                trigger with { Definition = trigger.Definition with { Terms = terms }, Origin = origin };
         }
     }
 

@@ -1,5 +1,6 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.Views;
 
@@ -30,8 +31,8 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
     internal TriggerRecord? Find(string name) => _triggers.GetValueOrDefault(name);
 
     /// <summary>A trigger's campaigns that count against its concurrency limit.</summary>
-    internal IEnumerable<CampaignId> Unfinished(TriggerRecord trigger) =>
-        trigger.Campaigns.Where(id => ledger.Find(id) is { IsFinal: false });
+    internal IEnumerable<CampaignId> Counted(TriggerRecord trigger) => Unfinished(trigger)
+        .Where(id => !(trigger.Terms.ExemptsWaiting && ledger.OnlyAwaitsHosts(ledger.Find(id)!)));
 
     /// <summary>Why a trigger cannot be added; null if it can.</summary>
     internal string? GetAddRefusalReason(TriggerDefinition definition, string owner, long brokerMicros) =>
@@ -56,7 +57,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
                 : GetAddRefusalReason(added.Trigger, added.Owner.Name, brokerMicros));
         if (problem is null)
         {
-            _triggers[terms.Name] = new TriggerRecord(added.Trigger, added.Owner, brokerMicros)
+            _triggers[terms.Name] = new TriggerRecord(AsKnown(added.Trigger), added.Owner, brokerMicros)
             {
                 DueMicros = brokerMicros,
                 Cursor = new TriggerFile("", terms.TakesExisting ? 0 : (brokerMicros - FileClockLagMicros) * 1000, 0),
@@ -104,7 +105,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
 
         _triggers[old.Terms.Name] = old with
         {
-            Definition = updated.Trigger,
+            Definition = AsKnown(updated.Trigger),
             Owner = updated.Owner,
             AddedMicros = brokerMicros,
             LastRequestMicros = Math.Max(old.LastRequestMicros, requester.AtMicros),
@@ -152,7 +153,9 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
         brokerMicros >= trigger.Terms.ExpiresMicros ? "it has expired"
         : trigger.IsPaused ? "it is paused"
         : GetFolderRefusalReason(trigger, view) is { } refusal ? refusal
-        : Unfinished(trigger).Count() >= trigger.Terms.Concurrency ? "it has reached its concurrency limit"
+        : Counted(trigger).Count() >= trigger.Terms.Concurrency ? "it has reached its concurrency limit"
+        : Unfinished(trigger).Count() >= TriggerTerms.MaxCount
+            ? $"{TriggerTerms.MaxCount} of its campaigns are unfinished: 'swarm status' shows what they wait for"
         : PeriodAt(trigger, brokerMicros).Count >= trigger.Terms.RateCount ? "it has reached its rate limit"
         : null;
 
@@ -204,6 +207,13 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
             };
         }
     }
+
+    private IEnumerable<CampaignId> Unfinished(TriggerRecord trigger) =>
+        trigger.Campaigns.Where(id => ledger.Find(id) is { IsFinal: false });
+
+    // Older agents skip the exemption, and their snapshots lack it.
+    private TriggerDefinition AsKnown(TriggerDefinition definition) => ledger.Protocol >= ProtocolVersion.ExemptWaits
+        ? definition : definition with { Terms = definition.Terms with { ExemptsWaiting = false } };
 
     private static TriggerFile Later(TriggerFile cursor, TriggerFile file) =>
         file.IsAfter(cursor) ? new TriggerFile(file.Path, file.ChangedNanos, file.Mark) : cursor;
