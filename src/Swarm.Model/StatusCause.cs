@@ -48,7 +48,7 @@ public enum StatusCause
     /// <summary>An operator evicted the attempt's agent.</summary>
     AgentEvicted = 14,
 
-    /// <summary>The attempt's agent did not return within the lease.</summary>
+    /// <summary>The attempt's agent or worker did not return within the lease.</summary>
     LeaseEnded = 15,
 
     /// <summary>The attempt's worker left, or did not return within the lease.</summary>

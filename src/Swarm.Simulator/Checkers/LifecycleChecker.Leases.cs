@@ -48,11 +48,27 @@ internal sealed partial class LifecycleChecker
     }
 
     // A reported run may be kept from when it is taken from its agent until anything else happens to its activity.
-    private static void FollowLapse(AgentInput.LogEntryRead entry, Lifecycle lifecycle, CampaignChange change) =>
-        lifecycle.MayBeKept = change.State == ActivityState.Queued
-            ? lifecycle is { MayBeKept: true, State: ActivityState.Created }
-            : change.State == ActivityState.Created && entry.Event is LogEntry.Assigned or LogEntry.ViewInstalled
-                && lifecycle.State is ActivityState.StagingIn or ActivityState.Running;
+    private static void FollowLapse(AgentInput.LogEntryRead entry, Lifecycle lifecycle, CampaignChange change)
+    {
+        if (change.State == ActivityState.Queued)
+        {
+            lifecycle.MayBeKept &= lifecycle.State == ActivityState.Created;
+            return;
+        }
+
+        lifecycle.AwaitsWorker = entry.Event is LogEntry.Running && lifecycle.State.IsOpen();
+        lifecycle.MayBeKept = change.State == ActivityState.Created && (lifecycle.AwaitsWorker
+            || (entry.Event is LogEntry.Assigned or LogEntry.ViewInstalled
+                && lifecycle.State is ActivityState.StagingIn or ActivityState.Running));
+    }
+
+    private static bool ShowsReturn(LogEntry entry, ActivityId activity) => entry switch
+    {
+        LogEntry.Running running =>
+            running.Runs.Any(run => run.Activity == activity && run.Facts.Cause != StatusCause.LeaseEnded),
+        LogEntry.Finished finished => finished.Runs.Any(run => run.Activity == activity),
+        _ => false,
+    };
 
     private string? OnKept(
         AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
@@ -62,6 +78,11 @@ internal sealed partial class LifecycleChecker
             || view.Find(lifecycle.Holder.Agent) is not { } back)
         {
             return "it goes on with a run that may not be kept";
+        }
+
+        if (lifecycle.AwaitsWorker && back.Key == lifecycle.Holder && !ShowsReturn(entry.Event, activity))
+        {
+            return "it goes on with a run whose worker is still away";
         }
 
         lifecycle.LostWith.Remove(lifecycle.Holder);
@@ -103,6 +124,9 @@ internal sealed partial class LifecycleChecker
 
         /// <summary>Whether its last holder may get it again without a decision.</summary>
         internal bool MayBeKept { get; set; }
+
+        /// <summary>Whether that run was taken from a worker.</summary>
+        internal bool AwaitsWorker { get; set; }
 
         /// <summary>Whether no other member could run it at some time of the absence.</summary>
         internal bool WasPinned { get; set; }

@@ -158,6 +158,10 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             .Select(item => item.Activity),
         LogEntry.Finished finished when finished.Author.Agent == entry.Author => finished.Runs
             .Where(run => IsHeld(run.Activity, run.Attempt, finished.Author)).Select(run => run.Activity),
+        LogEntry.Running running when running.Author.Agent == entry.Author => running.Runs
+            .Where(run => run.Facts.Cause == StatusCause.LeaseEnded
+                && IsHeld(run.Activity, run.Attempt, running.Author))
+            .Select(run => run.Activity),
         _ => [],
     };
 
@@ -432,7 +436,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
 
         bool isAllowed = entry.Event switch
         {
-            LogEntry.Finished => result is ActivityOutcome.Failed or ActivityOutcome.Released,
+            LogEntry.Finished or LogEntry.Running => result is ActivityOutcome.Failed or ActivityOutcome.Released,
             LogEntry.Assigned assigned => assigned.Batch.Items.Any(item =>
                 item.IsRevocation && item.Activity == activity && item.Attempt == change.Attempt)
                 && (lifecycle.AbsentSince is not null || IsOverdue(activity, lifecycle)),
@@ -466,7 +470,10 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
         entry.Event is LogEntry.Finished finished && finished.Author.Agent == entry.Author
             && IsHeld(activity, attempt, finished.Author)
                 ? finished.Runs.FirstOrDefault(run => run.Activity == activity && run.Attempt == attempt)?.Outcome
-                : null;
+        : entry.Event is LogEntry.Running running && IsHeld(activity, attempt, running.Author)
+            && running.Runs.Any(run => run.Activity == activity && run.Facts.Cause == StatusCause.LeaseEnded)
+                ? new ActivityOutcome.Released(ErrorCode.JobLost, "its worker's lease has ended")
+        : null;
 
     /// <summary>The state of an activity, according to the reported changes.</summary>
     private sealed partial class Lifecycle

@@ -95,13 +95,49 @@ internal sealed class SimWorkers(SimWorld world, Rng rng, int count, bool areSte
         (string name, Node node) = living[rng.Below(living.Length)];
         node.IsLost = true;
         node.Process.Post(new AgentInput.WorkerLeft(name));
-        EndRuns(node);
-        world.Clock.After(rng.Below(3_000_000), () => Add(node.Process, node.IsUniversal));
+        long delay = rng.Below(3_000_000);
+        if (node.Process.Core.Queries.Protocol >= ProtocolVersion.KeptRuns && delay % 3 > 0)
+        {
+            OutlastLeases(name, node, delay, returns: delay % 3 == 1);
+        }
+        else
+        {
+            EndRuns(node);
+            world.Clock.After(delay, () => Add(node.Process, node.IsUniversal));
+        }
+
         if (node.Process.Self != default)
         {
             Incarnation named = new(node.Process.Self.Incarnation.Sequence - (ulong)rng.Below(2));
             WorkerOffer empty = new([], new Resources(7000), IsExclusive: false);
             world.EventLog.Append(node.Process.Agent, new LogEntry.WorkersOffered(named, empty), _ => { });
+        }
+    }
+
+    private void OutlastLeases(string name, Node node, long micros, bool returns)
+    {
+        Report(node, new("it did not return", new StatusFacts { Cause = StatusCause.LeaseEnded, Worker = name }));
+        world.Clock.After(micros + 1_000_000, () =>
+        {
+            if (returns)
+            {
+                node.IsLost = false;
+                node.Process.Post(new AgentInput.WorkerJoined(name, node.Shape, 0));
+                Report(node, StatusNote.None);
+            }
+            else
+            {
+                EndRuns(node);
+                Add(node.Process, node.IsUniversal);
+            }
+        });
+    }
+
+    private static void Report(Node node, StatusNote note)
+    {
+        foreach (RunOrder run in node.Runs.Where(run => SimRuns.IsRunning(node.Process, run)))
+        {
+            node.Process.Post(new AgentInput.RunAdvanced(new(run.Activity, run.Attempt, ActivityState.Running, note)));
         }
     }
 

@@ -67,6 +67,28 @@ public sealed class WorkerOutageTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_worker_that_returns_after_the_lease_keeps_the_programs_that_nobody_has_taken()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address, Copies = true, Cores = 4 });
+        CampaignId id = await lender.SubmitAsync(
+            Gated(lender, "running") with { Lease = TimeSpan.FromSeconds(1) },
+            Gated(lender, "ended") with { Lease = TimeSpan.FromSeconds(1) });
+        await LendingAgent.UntilAsync(() => Runs(lender, "running") && Runs(lender, "ended"));
+
+        await path.CutAsync();
+        await lender.UntilAsync(queries => queries.Find(id)!.Count(ActivityState.Queued) == 2);
+        File.WriteAllText(lender.PathOf("ended.gate"), "");
+        await LendingAgent.UntilAsync(() => !Runs(lender, "ended"));
+        path.Mend();
+
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(0).State != ActivityState.Queued);
+        File.WriteAllText(lender.PathOf("running.gate"), "");
+        Assert.Equal("1\n1\n", await lender.ResultAsync(id, "running/x") + await lender.ResultAsync(id, "ended/x"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task An_allocation_stays_until_an_operator_gives_its_worker_up_and_that_gives_up_its_agent()
     {
         const string Start = "cp $SWARM_TOKEN_FILE $0; echo vm";

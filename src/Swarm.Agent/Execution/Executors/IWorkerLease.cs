@@ -14,6 +14,9 @@ internal interface IWorkerLease : IDisposable
         /// <summary>Shows until when the worker is awaited, or with null that it is back.</summary>
         ValueTask ReportAsync(DateTimeOffset? until);
 
+        /// <summary>Lets others take the activity. The next <see cref="ReportAsync"/> asks for it again.</summary>
+        ValueTask ReportLapseAsync(string why);
+
         /// <summary>Fetches the worker's last files, and repeats that while the agent's disk is full.</summary>
         Task FetchAsync(Func<Task> fetch);
     }

@@ -19,6 +19,7 @@ internal sealed class WorkerExecutor(
     private bool _isInterrupted;
     private StatusNote _note = StatusNote.None;
     private DateTimeOffset? _awaitedUntil;
+    private StatusNote? _lapse;
 
     public long? SavedAt => attempt.Checkpointer?.SavedAt;
 
@@ -77,7 +78,13 @@ internal sealed class WorkerExecutor(
 
     public ValueTask ReportAsync(DateTimeOffset? until)
     {
-        _awaitedUntil = until;
+        (_awaitedUntil, _lapse) = (until, null);
+        return ReportAsync();
+    }
+
+    public ValueTask ReportLapseAsync(string why)
+    {
+        _lapse = new($"worker {Name}: {why}", new StatusFacts { Worker = Name, Cause = StatusCause.LeaseEnded });
         return ReportAsync();
     }
 
@@ -116,7 +123,7 @@ internal sealed class WorkerExecutor(
             note = LeaseNote.Of(Name, end.ToUnixTimeMilliseconds() * 1000, note);
         }
 
-        return session.ReportAsync(_isRunning ? ActivityState.Running : ActivityState.StagingIn, note);
+        return session.ReportAsync(_isRunning ? ActivityState.Running : ActivityState.StagingIn, _lapse ?? note);
     }
 
     // No other report need follow when the time limit passes.

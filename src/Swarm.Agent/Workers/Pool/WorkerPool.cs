@@ -126,6 +126,10 @@ internal sealed class WorkerPool(
     internal Task<bool> CanMoveAsync(WorkerRun run, CancellationToken cancellationToken) => reader.QueryAsync(
         (core, now) => core.Queries.Workers.CanMove(run.Activity, options.Id, run.Worker, now), cancellationToken);
 
+    /// <summary>Whether the log can offer an activity to others while its run goes on.</summary>
+    internal Task<bool> KeepsRunsAsync(CancellationToken cancellationToken) => reader.QueryAsync(
+        (core, _) => core.Queries.Protocol >= Core.Primitives.ProtocolVersion.KeptRuns, cancellationToken);
+
     /// <summary>Declares a worker gone: its attempts run elsewhere, and it exits if it is connected.</summary>
     /// <returns>False if the name is unknown.</returns>
     internal bool TryGiveUp(string worker)

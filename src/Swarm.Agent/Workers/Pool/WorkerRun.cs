@@ -43,6 +43,9 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
     /// <summary>The end of its lease while its worker is unreachable; otherwise null.</summary>
     internal DateTimeOffset? AwaitedUntil { get; set; }
 
+    /// <summary>Whether its lease has ended. It goes on only if its worker is back before another has it.</summary>
+    internal bool HasLapsed { get; set; }
+
     /// <summary>Whether its worker has ever been unreachable.</summary>
     internal bool WasAwaited { get; set; }
 

@@ -12,12 +12,12 @@ internal sealed class WorkerRuns(Func<string, WorkerSession?> sessionOf)
     private readonly Dictionary<string, List<WorkerRun>> _runs = [];
     private readonly Lock _gate = new();
 
-    /// <summary>The runs whose worker is not connected.</summary>
+    /// <summary>The runs whose worker is not connected, and is still awaited.</summary>
     internal WorkerRun[] GetAbsent()
     {
         lock (_gate)
         {
-            return [.. _runs.Values.SelectMany(runs => runs).Where(run => !run.IsConnected)];
+            return [.. _runs.Values.SelectMany(runs => runs).Where(run => !run.IsConnected && !run.HasLapsed)];
         }
     }
 

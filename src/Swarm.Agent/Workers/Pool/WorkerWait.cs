@@ -6,7 +6,10 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Workers.Pool;
 
-/// <summary>One run's wait for its unreachable worker, which lasts as long as <see cref="LeaseRule"/> says.</summary>
+/// <summary>
+/// One run's wait for its unreachable worker. After the time of <see cref="LeaseRule"/> others may take the activity,
+/// and the core cancels the wait when one has.
+/// </summary>
 /// <param name="hasBegun">Whether the worker has answered. Until then a longer lease protects nothing.</param>
 internal sealed class WorkerWait(
     WorkerPool pool, WorkerRun run, Workspace workspace, IWorkerLease.IHolder holder, bool hasBegun)
@@ -19,30 +22,66 @@ internal sealed class WorkerWait(
     private readonly DateTimeOffset _since = pool.Time.GetUtcNow();
     private DateTimeOffset? _movableSince;
 
+    private bool HasExited => run.Shape.IsShared && new ExitFile(workspace, run.Place.Run).Exists;
+
+    // A suspension may be moving the worker's end. So a job's listing decides, and no work is dropped for nothing.
+    private DateTimeOffset Exit => run.Place.EndsMillis == 0
+        || (pool.Uses.ContainsKey(run.Place.Grant) && pool.Groups.Find(run.Shape.Group)?.IsBatch == true)
+            ? DateTimeOffset.MaxValue
+            : DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis) + run.Suspended
+                + (run.Shape.IsShared ? LinkCodec.LeavingTime : TimeSpan.Zero);
+
+    // The worker does not keep the run any longer.
+    private DateTimeOffset LastChance =>
+        new[] { Exit, _since + TimeSpan.FromMicroseconds(LeaseRule.LongestMicros(workspace.Order.Spec)) }.Min();
+
     /// <returns>The worker's new connection.</returns>
-    /// <exception cref="SwarmException">The worker is gone, or the lease has ended.</exception>
+    /// <exception cref="SwarmException">The worker is gone, or has ended the run by now.</exception>
     internal async Task<WorkerSession> RunAsync(CancellationToken cancellationToken)
     {
         TimeSpan lost = GetUnsavedTime();
         for (Task changed = run.Changed.Next; !run.IsConnected; changed = run.Changed.Next)
         {
-            DateTimeOffset until = pool.GetLossReason(run) is { } why ? throw Lost(why)
-                : run.Shape.IsShared && new ExitFile(workspace, run.Place.Run).Exists ? throw Lost("it has exited")
-                : EndOf(lost, await pool.CanMoveAsync(run, cancellationToken));
-            if (until <= pool.Time.GetUtcNow() && !run.IsConnected)
+            if ((pool.GetLossReason(run) ?? (HasExited ? "it has exited" : null)) is { } gone)
             {
-                throw Lost((run.Session?.Retirement ?? "its connection has ended")
-                    + (run.AwaitedUntil is null ? "" : ", and it did not return in time"));
+                // The exit codes that it has left count only in an open attempt.
+                await (run.HasLapsed && HasExited ? holder.ReportAsync(null) : default);
+                throw Lost(gone);
             }
 
-            run.WasAwaited = true;
-            await holder.ReportAsync(run.AwaitedUntil = until);
+            DateTimeOffset until =
+                run.HasLapsed ? LastChance : EndOf(lost, await pool.CanMoveAsync(run, cancellationToken));
+            if (until <= pool.Time.GetUtcNow() && !run.IsConnected)
+            {
+                await LapseAsync(cancellationToken);
+            }
+            else if (!run.HasLapsed)
+            {
+                run.WasAwaited = true;
+                await holder.ReportAsync(run.AwaitedUntil = until);
+            }
+
             await Signal.WaitAsync([changed], s_poll, pool.Time, cancellationToken);
         }
 
         await (run.AwaitedUntil is null ? default : holder.ReportAsync(null));
-        run.AwaitedUntil = null;
+        (run.AwaitedUntil, run.HasLapsed) = (null, false);
         return run.Session!;
+    }
+
+    // Work that was not worth any wait starts anew.
+    private async Task LapseAsync(CancellationToken cancellationToken)
+    {
+        string why = (run.Session?.Retirement ?? "its connection has ended")
+            + (run.AwaitedUntil is null ? "" : ", and it did not return in time");
+        if (run.AwaitedUntil is null || !hasBegun || LastChance <= pool.Time.GetUtcNow()
+            || !await pool.KeepsRunsAsync(cancellationToken))
+        {
+            throw Lost(why);
+        }
+
+        run.HasLapsed = true;
+        await holder.ReportLapseAsync(why);
     }
 
     private SwarmException Lost(string why) =>
@@ -75,10 +114,6 @@ internal sealed class WorkerWait(
                 ? new[] { _since + lost, use.BackBy }.Min() : _since,
         ];
 
-        // A suspension may be moving the worker's end. So a job's listing decides, and no work is dropped for nothing.
-        bool isListed = pool.Uses.ContainsKey(run.Place.Grant) && pool.Groups.Find(run.Shape.Group)?.IsBatch == true;
-        DateTimeOffset exit = DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis) + run.Suspended
-            + (run.Shape.IsShared ? LinkCodec.LeavingTime : TimeSpan.Zero);
-        return run.Place.EndsMillis == 0 || isListed || !canMove ? ends.Max() : new[] { ends.Max(), exit }.Min();
+        return canMove ? new[] { ends.Max(), Exit }.Min() : ends.Max();
     }
 }

@@ -14,6 +14,11 @@ internal sealed partial class LocalRunQueue
         || (HasResults && _results.Concat(_sent.Values.SelectMany(results => results))
             .Any(result => result.Activity == activity && result.Attempt == attempt));
 
+    /// <summary>Whether the log is about to give an activity back to a run, because its worker has returned.</summary>
+    internal bool IsReturning(ActivityId activity) =>
+        state.Ledger.LapsedRunOf(activity) is { } attempt && Has(activity, attempt)
+        && (Find(activity, attempt)?.Worker is not { } worker || workers.Has(worker.Name));
+
     /// <summary>Leaves the results that are on their way to the next incarnation, since the log refuses them.</summary>
     internal void ResendResults()
     {

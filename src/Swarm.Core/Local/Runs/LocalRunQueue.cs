@@ -369,7 +369,8 @@ internal sealed partial class LocalRunQueue(
         {
             if (run.State != ActivityState.Assigned)
             {
-                string reason = wasAbsent ? Removed : "the attempt is no longer assigned to this agent";
+                string reason = wasAbsent && run.Worker is null
+                    ? Removed : "the attempt is no longer assigned to this agent";
                 outbox.Add(new Effect.Cancel(activity, attempt, reason) { LeavesJobs = wasAbsent });
             }
 

@@ -305,6 +305,7 @@ internal sealed class BidBuilder(
 
             WorkerDemand demand = runs.Workers.DemandOf(campaign, index);
             if (trial.IsHopeless(demand) || campaign.Activities[index].RemainingBackoffMicros(context.BrokerMicros) > 0
+                || runs.IsReturning(new ActivityId(campaign.Graph.Id, index))
                 || IsLeftToOthers(campaign, index, self.Agent, context)
                 || IsWithheldByPolicy(campaign, index, self.Agent, context.BrokerMicros)
                 || Evaluate(campaign, index, room, context, self) is not { Item: { } item } terms

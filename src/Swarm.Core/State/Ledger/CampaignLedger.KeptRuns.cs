@@ -5,6 +5,7 @@ namespace Swarm.Core.State.Ledger;
 
 // The runs that outlive their attempts, from protocol 24 (docs/design/membership.md). The end of a lease lets others
 // take the work. Until one has, the agent is not told to end its run, and gets the next attempt if it returns.
+// An agent keeps the leases of its workers itself, and reports their ends and the returns.
 internal sealed partial class CampaignLedger
 {
     private readonly SortedDictionary<ActivityId, LapsedRun> _lapsed = [];
@@ -23,6 +24,10 @@ internal sealed partial class CampaignLedger
         : Find(activity.Campaign) is { } campaign && IsIndex(campaign, activity.Index)
             && campaign.Activities[activity.Index].State.IsOpen() && RunOf(campaign, activity.Index) == run;
 
+    /// <summary>The run of an activity that is ready again although that run may be going on; null if none.</summary>
+    internal Attempt? LapsedRunOf(ActivityId activity) =>
+        _lapsed.TryGetValue(activity, out LapsedRun lapsed) ? lapsed.Run : null;
+
     /// <summary>Gives the agents that have returned their activities again.</summary>
     internal void ContinueLapsed(ApplyResult applied)
     {
@@ -35,14 +40,17 @@ internal sealed partial class CampaignLedger
             {
                 Abandon(activity, applied);
             }
-            else if (View.Find(agent) is { } back && !IsSilent(agent) && Ready.Limits.Admits(campaign, activity.Index))
+            else if (View.Find(agent) is { } back && !IsSilent(agent)
+                && !(lapsed.AwaitsWorker && back.Key == lapsed.Holder))
             {
-                Continue(campaign, activity.Index, back.Key, applied);
-            }
-            else if (View.Find(agent) is not null && !IsSilent(agent))
-            {
-                // Another activity has its place under a concurrency limit.
-                Abandon(activity, applied);
+                if (Ready.Limits.Admits(campaign, activity.Index))
+                {
+                    Continue(campaign, activity.Index, back.Key, applied);
+                }
+                else
+                {
+                    Abandon(activity, applied);
+                }
             }
         }
     }
@@ -63,20 +71,53 @@ internal sealed partial class CampaignLedger
     private Attempt RunOf(CampaignRecord campaign, int index) =>
         _continued.GetValueOrDefault(IdOf(campaign, index), campaign.Activities[index].Attempt);
 
+    private bool EndsWorkerLease(MemberKey author, RunReport report) => _protocol >= ProtocolVersion.KeptRuns
+        && report.Facts.Cause == StatusCause.LeaseEnded && !author.Agent.IsSite;
+
+    private void TakeFromWorker(CampaignRecord campaign, int index, RunReport report, ApplyResult applied)
+    {
+        ActivityOutcome.Released lost = new(ErrorCode.JobLost, report.Note)
+        {
+            Facts = new StatusFacts { Cause = StatusCause.WorkerLost, Worker = report.Facts.Worker },
+        };
+        Save(campaign, index, report.Checkpoint);
+        TakeAway(campaign, index, applied, () => Release(campaign, index, lost, applied), awaitsWorker: true);
+        EndIfFinal(campaign, applied);
+    }
+
+    // The holder of a run whose worker was away has heard from it, or has given it up.
+    private void OnWorkerHeard(MemberKey author, ActivityId activity, Attempt attempt, bool isLost, ApplyResult applied)
+    {
+        if (!_lapsed.TryGetValue(activity, out LapsedRun lapsed) || !lapsed.AwaitsWorker || lapsed.Holder != author
+            || attempt != lapsed.Run)
+        {
+            return;
+        }
+
+        _lapsed[activity] = lapsed with { AwaitsWorker = false };
+        if (isLost)
+        {
+            Abandon(activity, applied);
+        }
+    }
+
     // Closes an attempt whose holder has not ended it. One that was never reported does not lapse, so an agent gains
     // nothing by coming and going. A campaign's program and a single start are granted to one attempt only.
-    private void TakeAway(CampaignRecord campaign, int index, ApplyResult applied, Action requeue)
+    private void TakeAway(
+        CampaignRecord campaign, int index, ApplyResult applied, Action requeue, bool awaitsWorker = false)
     {
         (ActivityId activity, ActivityRecord record) = (IdOf(campaign, index), campaign.Activities[index]);
         (Attempt run, AttemptLease lease) = (RunOf(campaign, index), _leases.GetValueOrDefault(activity));
+        lease = awaitsWorker && !lease.IsAbsent ? lease with { AbsentSinceMicros = _workMicros } : lease;
         lease = lease.IsAbsent ? lease with { EarlierMicros = LostMicros(campaign, index, lease) } : lease;
         Close(campaign, index, false, applied);
         requeue();
-        if (_protocol >= ProtocolVersion.KeptRuns && lease.IsAbsent && record.State != ActivityState.Assigned
+        if (_protocol >= ProtocolVersion.KeptRuns && lease.IsAbsent
+            && (awaitsWorker || record.State != ActivityState.Assigned)
             && campaign.Activities[index].State == ActivityState.Queued
             && campaign.Spec(index) is { Steers: null, StartsOnce: false })
         {
-            _lapsed.Add(activity, new LapsedRun(run, record.Holder, campaign.LastChange, lease));
+            _lapsed.Add(activity, new(run, record.Holder, campaign.LastChange, lease) { AwaitsWorker = awaitsWorker });
             applied.Lapsed.Add(activity);
         }
     }

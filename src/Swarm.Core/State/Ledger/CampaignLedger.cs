@@ -411,10 +411,21 @@ internal sealed partial class CampaignLedger
         if (!IsOpen(report.Activity, report.Attempt, author, out CampaignRecord campaign))
         {
             AddUsage(author, report, applied);
+            if (!EndsWorkerLease(author, report))
+            {
+                OnWorkerHeard(author, report.Activity, report.Attempt, isLost: false, applied);
+            }
+
             return;
         }
 
         int index = report.Activity.Index;
+        if (EndsWorkerLease(author, report) && !campaign.IsReuseCheck(index))
+        {
+            TakeFromWorker(campaign, index, report, applied);
+            return;
+        }
+
         if (report.Facts.Wait?.Kind == WaitKind.Start && StartsOnce(campaign, index)
             && !TryGrantStart(campaign, index, applied))
         {
@@ -447,6 +458,7 @@ internal sealed partial class CampaignLedger
         if (!IsOpen(result.Activity, result.Attempt, author, out CampaignRecord campaign))
         {
             applied.Refused.Add((result.Activity, result.Attempt));
+            OnWorkerHeard(author, result.Activity, result.Attempt, result.Outcome is ActivityOutcome.Released, applied);
             return;
         }
 
