@@ -20,10 +20,11 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
     private static readonly CampaignOwner s_owner = CampaignOwner.Local with { Proof = new([], new byte[] { 1 }) };
 
     private readonly Queue<CampaignId> _canceled = [];
+    private readonly List<CampaignId> _copying = [];
 
     private TriggerDefinition[] _definitions = [];
 
-    /// <summary>Whether nothing more is appended.</summary>
+    /// <summary>Whether nothing more is fired.</summary>
     internal bool IsDone => world.Clock.Now > EndMicros;
 
     /// <summary>Acts now, and again after a while.</summary>
@@ -42,9 +43,23 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             world.EventLog.Append(process.Agent, entry, _ => { });
         }
 
-        if (!IsDone)
+        world.Clock.After(StepMicros * Math.Max(1, world.Agents.Count / 3), IsDone ? CancelCopies : Step);
+    }
+
+    // Their agent never comes.
+    private void CancelCopies()
+    {
+        foreach (SimProcess process in world.Agents.SelectMany(agent => agent.Processes).Where(one => one.IsUp))
         {
-            world.Clock.After(StepMicros * Math.Max(1, world.Agents.Count / 3), Step);
+            foreach (CampaignId id in _copying.Where(id => process.Core.Queries.HeaderOf(id)?.State.IsFinal() == false))
+            {
+                world.EventLog.Append(process.Agent, new LogEntry.CampaignCanceled(id, ""), _ => { });
+            }
+        }
+
+        if (_copying.Count > 0)
+        {
+            world.Clock.After(ScheduleMicros, CancelCopies);
         }
     }
 
@@ -130,6 +145,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
         };
         ActivitySpec copy = new() { Name = "copy", Plugin = "noop", Placement = Placement.Parse("absent") };
         ActivitySpec[] steps = trigger.Terms.ExemptsWaiting && trigger.Fired % 3 != 2 ? [work, copy] : [work];
+        _copying.AddRange(steps.Length > 1 ? [firing.Campaign] : []);
         CampaignGraph template = CampaignGraph.Create(CampaignId.Parse("template"), "template", steps, []);
         return new(TriggerTemplate.Instantiate(template, firing), trigger.Definition.Digest)
         {
