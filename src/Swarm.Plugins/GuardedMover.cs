@@ -39,6 +39,10 @@ public sealed class GuardedMover : IDataMover
     /// <inheritdoc/>
     public bool CanSend => Read(() => _mover.CanSend, false);
 
+    /// <summary>Ends an upload that goes on without this agent. Only those of Globus do.</summary>
+    internal Task AbandonAsync(string statePath) =>
+        _mover is Movers.GlobusMover globus ? globus.AbandonAsync(statePath) : Task.CompletedTask;
+
     /// <summary>Wraps a mover, unless it is already wrapped.</summary>
     public static IDataMover Of(IDataMover mover, TimeProvider time) =>
         mover as GuardedMover ?? new GuardedMover(mover, time);

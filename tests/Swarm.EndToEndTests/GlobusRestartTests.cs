@@ -18,15 +18,7 @@ public sealed class GlobusRestartTests(TestPrograms programs, ITestOutputHelper 
         int polls = 0;
         globus.Status = "ACTIVE";
         globus.OnCall = call => Interlocked.Add(ref polls, call == "task/task-0" ? 1 : 0);
-        TestAgent agent = await swarm.AddWithFlagsAsync("a", [], swarm.Home.File("a.yaml", $"""
-            name: a
-            movers.globus:
-              clientId: {globus.Options.ClientId}
-              secretFile: {globus.Options.SecretFile}
-              collection: {globus.Options.Collection}
-              authUrl: {globus.Options.AuthUrl}
-              transferUrl: {globus.Options.TransferUrl}
-            """));
+        TestAgent agent = await AddAsync(swarm, globus);
         string id = await swarm.DispatchAsync(
             "a", "c", "--bash", "make", $"{swarm.RecordExecution}; echo 1 > x",
             "--writes", $"globus://{GlobusSimulator.Remote}/x");
@@ -47,4 +39,36 @@ public sealed class GlobusRestartTests(TestPrograms programs, ITestOutputHelper 
         Assert.Single(swarm.Executions());
         Assert.Equal("1\n", File.ReadAllText(Path.Combine(globus.Data, "x")));
     }
+
+    [RequiresTool("nats-server")]
+    public async Task An_upload_is_canceled_if_its_campaign_was_canceled_while_its_agent_was_down()
+    {
+        await using GlobusSimulator globus = await GlobusSimulator.StartAsync();
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        int polls = 0;
+        globus.Status = "ACTIVE";
+        globus.OnCall = call => Interlocked.Add(ref polls, call == "task/task-0" ? 1 : 0);
+        await swarm.AddAsync("hub");
+        TestAgent agent = await AddAsync(swarm, globus, swarm.JoinFlags);
+        string id = await swarm.DispatchAsync(
+            "a", "c", "--bash", "make", "echo 1 > x", "--on", "a", "--writes", $"globus://{GlobusSimulator.Remote}/x");
+        await Until.HoldsAsync(() => polls > 0, s_limit, "the upload has begun");
+
+        await agent.KillAsync();
+        (await swarm.RunAsync("campaign", "cancel", id)).AssertSuccess();
+        await agent.StartAsync();
+
+        await Until.HoldsAsync(() => globus.Canceled.Contains("task-0"), s_limit, "the task is canceled");
+    }
+
+    private static Task<TestAgent> AddAsync(TestSwarm swarm, GlobusSimulator globus, params string[] flags) =>
+        swarm.AddWithFlagsAsync("a", flags, swarm.Home.File("a.yaml", $"""
+            name: a
+            movers.globus:
+              clientId: {globus.Options.ClientId}
+              secretFile: {globus.Options.SecretFile}
+              collection: {globus.Options.Collection}
+              authUrl: {globus.Options.AuthUrl}
+              transferUrl: {globus.Options.TransferUrl}
+            """));
 }

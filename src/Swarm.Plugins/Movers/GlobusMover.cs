@@ -122,6 +122,10 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             cancellationToken);
     }
 
+    /// <summary>Cancels the upload that has a <see cref="MoveRequest.StatePath"/>.</summary>
+    internal Task AbandonAsync(string statePath) =>
+        new GlobusTask(_calls, statePath, isUpload: true, tools).AbandonAsync();
+
     private static RemoteFile FileOf(JsonNode? entry, DataRef.Uri remote, string path, DateTimeOffset now)
     {
         // Globus gives a link the type of its target. Leaving out any other entry would make the input incomplete.

@@ -30,6 +30,8 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, bool isU
         try
         {
             id = await SubmitAsync(transfer, cancellationToken);
+            await (isUpload && statePath is not null
+                ? File.AppendAllTextAsync(statePath, $"\n{id}", CancellationToken.None) : Task.CompletedTask);
             long bytes = await WaitAsync(id, cancellationToken);
             DeleteState();
             return bytes;
@@ -49,10 +51,22 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, bool isU
         }
     }
 
+    /// <summary>Cancels the upload that an earlier process has submitted, and that nobody follows any more.</summary>
+    internal async Task AbandonAsync()
+    {
+        if (await ReadStateAsync() is [_, var id, ..] && await CancelAsync(id, []))
+        {
+            DeleteState();
+        }
+    }
+
+    // The submission id and, for an upload, the task's.
+    private async Task<string[]> ReadStateAsync() =>
+        File.Exists(statePath) ? await File.ReadAllLinesAsync(statePath, CancellationToken.None) : [];
+
     private async Task<string> GetSubmissionIdAsync(CancellationToken cancellationToken)
     {
-        if (File.Exists(statePath)
-            && await File.ReadAllTextAsync(statePath, cancellationToken) is { Length: > 0 } stored)
+        if (await ReadStateAsync() is [{ Length: > 0 } stored, ..])
         {
             return stored;
         }

@@ -373,6 +373,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             await (state.Scope.Adopted is { } record ? _earlier.ReleaseAsync(record) : Task.CompletedTask);
         }
 
+        if (order.IsAdopted && outcome is not ActivityOutcome.Succeeded)
+        {
+            await _staging.Sender.AbandonAsync(state.Scope.Workspace.Root);
+        }
+
         if (!state.IsCanceled)
         {
             outcome = await run.SaveCheckpointAsync(outcome, IsSuspending || _stopToken.IsCancellationRequested);
@@ -634,17 +639,16 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
-    private Task RemoveAsync(string folder, RunState? state)
+    private async Task RemoveAsync(string folder, RunState? state)
     {
         if (state is null)
         {
+            await _staging.Sender.AbandonAsync(folder);
             FolderRemoval.Remove(folder);
         }
         else
         {
             _kept.Settle(state.Scope, s_done);
         }
-
-        return Task.CompletedTask;
     }
 }

@@ -10,6 +10,8 @@ namespace Swarm.Agent.Staging.Transfers;
 /// </summary>
 internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic, KnownServers servers)
 {
+    private const string StatePrefix = "upload-";
+
     /// <summary>Uploads all external outputs of an attempt.</summary>
     /// <param name="superseded">The files to leave out, because a later activity has replaced them.</param>
     /// <param name="sent">The outputs that earlier calls have uploaded. This call adds to them.</param>
@@ -43,7 +45,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                     Remote = remote,
                     Files = [.. files.Select(FileOf)],
                     LocalPath = place.WorkPath,
-                    StatePath = Path.Combine(workspace.Root, $"upload-{index}"),
+                    StatePath = Path.Combine(workspace.Root, $"{StatePrefix}{index}"),
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
                 };
@@ -52,6 +54,22 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                     () => SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken));
                 sent.Add(remote);
             }
+        }
+    }
+
+    /// <summary>Ends the uploads that an earlier process has begun from a workspace, whose attempt is over.</summary>
+    internal async Task AbandonAsync(string folder)
+    {
+        try
+        {
+            await Task.WhenAll(
+                from state in Directory.GetFiles(folder, $"{StatePrefix}*")
+                from mover in movers.Movers.OfType<GuardedMover>()
+                select mover.AbandonAsync(state));
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // It has no workspace, and so no uploads.
         }
     }
 
