@@ -16,7 +16,8 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
         swarm.Home.File("c.cs", $$"""
             using static Swarm.Sdk.StepFile;
             var c = new Swarm.Sdk.Campaign("values");
-            var here = c.Step("here").Call(() => 6).On("a");
+            var seen = c.Step("seen").Bash($"until [ -e {{swarm.Home.File("seen")}} ]; do sleep 0.1; done").On("a");
+            var here = c.Step("here").Call(() => 6).After(seen).On("a");
             var small = c.Step("small").Call(x => x * 7, here).On("b");
             var large = c.Step("large").Map(Enumerable.Range(0, 24), Large);
             var gate = c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.1; done").On("a");
@@ -35,8 +36,12 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
         await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
         string id = await swarm.Queries.WaitUntilKnownAsync("last", "a", s_limit);
         int completed = 0;
-        await swarm.Queries.FollowAsync(
-            id, "a", s_limit, change => change.State != Model.ActivityState.Completed || ++completed < 26);
+        await swarm.Queries.FollowAsync(id, "a", s_limit, change =>
+        {
+            // Looking the campaign up has shown it, which writes the values that exist by then.
+            swarm.Open("seen");
+            return change.State != Model.ActivityState.Completed || ++completed < 27;
+        });
         Assert.False(Directory.Exists(Path.Combine(swarm["a"].StateFolder, "data", "campaigns", id, "here")));
 
         await swarm["b"].KillAsync();
