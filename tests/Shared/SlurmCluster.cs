@@ -40,8 +40,11 @@ internal sealed class SlurmCluster : IAsyncDisposable
     // The folder of an unpacked Slurm, or null for the host's own.
     private readonly string? _installation;
 
-    private SlurmCluster(bool isManaged, string? installation)
+    private readonly Place? _place;
+
+    private SlurmCluster(bool isManaged, string? installation, Place? place)
     {
+        _place = place;
         _usesCgroups = isManaged && EnforcesMemory;
         _installation = installation;
     }
@@ -73,11 +76,12 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// <c>urgent</c>.
     /// </param>
     /// <param name="version">An unpacked version. The default is <c>SWARM_TEST_SLURM</c>, or else the host's.</param>
+    /// <param name="place">Where it runs, if not on this host's loopback.</param>
     internal static async Task<SlurmCluster> StartAsync(
-        int nodes, int graceSeconds = 2, bool isManaged = false, string? version = null)
+        int nodes, int graceSeconds = 2, bool isManaged = false, string? version = null, Place? place = null)
     {
         string? installation = version is null ? s_defaultInstallation.Value : FindInstallation(version);
-        SlurmCluster cluster = new(isManaged, installation);
+        SlurmCluster cluster = new(isManaged, installation, place);
         try
         {
             SlurmAccounting? accounting = cluster.Write(nodes, graceSeconds, isManaged);
@@ -151,7 +155,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
     {
         if (_controller is { HasExited: false })
         {
-            await RunAsync("scancel", $"--user={Environment.UserName}");
+            await RunAsync("scancel", _place is null ? $"--user={Environment.UserName}" : "--partition=main");
             await HoldsAsync(async () => (await JobsAsync()).Length == 0, "no jobs are left");
         }
 
@@ -253,7 +257,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
     private Process Start(string program, params string[] arguments)
     {
         // The daemons are in folders that only root has on its PATH. env execs the program.
-        ProcessStartInfo start = new("/usr/bin/env", [program, .. arguments])
+        ProcessStartInfo start = new("/usr/bin/env", [.. _place?.Prefix ?? [], program, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -282,12 +286,12 @@ internal sealed class SlurmCluster : IAsyncDisposable
         int[] ports = LoopbackPort.Reserve(nodes + 2);
         SlurmAccounting? accounting = isManaged ? new SlurmAccounting(this, _folder, ports[^1]) : null;
         string host = Dns.GetHostName().Split('.')[0];
-        string user = Environment.UserName;
+        (string user, string address) = (Environment.UserName, _place?.Address ?? "127.0.0.1");
         File.WriteAllText(Configuration, $"""
             ClusterName=swarm
             {PluginSetting}
-            SlurmctldHost={host}(127.0.0.1)
-            CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
+            SlurmctldHost={host}({address})
+            {(_place is null ? "CommunicationParameters=NoInAddrAny,NoCtldInAddrAny" : "")}
             SlurmUser={user}
             SlurmdUser={user}
             AuthType=auth/munge
@@ -320,7 +324,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
             Licenses=beam:1
             {(accounting is null ? NoAccounting : WriteManaged(accounting))}
             {string.Join('\n', Enumerable.Range(1, nodes).Select(i =>
-                $"NodeName=v{i} NodeHostname={host} NodeAddr=127.0.0.1 Port={ports[i]} {s_sizeOfNode}"
+                $"NodeName=v{i} NodeHostname={host} NodeAddr={address} Port={ports[i]} {s_sizeOfNode}"
                 + (isManaged ? " Gres=gpu:2 Feature=fast" : "")))}
             PartitionName=main Nodes=ALL Default=YES MaxTime=1:00:00 State=UP
             {(isManaged ? "PartitionName=urgent Nodes=ALL PriorityTier=9 State=UP" : "")}
@@ -342,4 +346,8 @@ internal sealed class SlurmCluster : IAsyncDisposable
             {accounting.Configuration}
             """;
     }
+
+    /// <summary>A network namespace of the test.</summary>
+    /// <param name="Prefix">A command that execs its arguments there.</param>
+    internal sealed record Place(string[] Prefix, string Address);
 }

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The addresses of hosts that <c>swarm init</c> and <c>swarm join</c> have set up.</summary>
+/// <summary>Hosts that <c>swarm init</c> and <c>swarm join</c> have set up change.</summary>
 [Trait("Tier", "Full")]
 [Trait("User", "Root")]
 public sealed class HostChangeTests
@@ -42,6 +42,61 @@ public sealed class HostChangeTests
             swarm agent restart
             """);
         await WaitForAsync(hosts, "lab", "swarm status && swarm agent list", "10.98.0.42:7411");
+    }
+
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats, "ip", "slurmctld", "slurmd", "munged", AsRoot = true)]
+    public async Task Jobs_start_once_while_other_hosts_are_rebooted_readdressed_and_reinstalled()
+    {
+        await using SeparateHosts hosts = await SeparateHosts.CreateAsync("edge", "login", "store", "node", "cluster");
+        await using SlurmCluster slurm = await hosts.StartSlurmAsync("cluster");
+        string profile = $"export SLURM_CONF={slurm.Configuration}\n";
+        (string starts, string gate) = (hosts.HomeOf("starts"), hosts.HomeOf("gate"));
+        File.WriteAllText(starts, "");
+        File.SetUnixFileMode(starts, File.GetUnixFileMode(starts) | UnixFileMode.OtherWrite);
+        async Task JoinAsync(string host, string flags = "") => await RunAsync(
+            hosts, host, $"{profile}swarm join --accept-data-loss {flags}",
+            await RunAsync(hosts, "edge", $"swarm invite {host} --trusted"));
+        async Task RenewTokenAsync() => await RunAsync(
+            hosts, "node", "umask 77; cat > token", await RunAsync(hosts, "login", "swarm worker token --output quiet"));
+        Task ReaddressAsync(string host, string address) =>
+            hosts.ConfigureAsync(host, $"ip address flush dev eth0; ip address add {address}/24 dev eth0");
+        Task WaitForHealthAsync() => WaitForAsync(hosts, "edge", "swarm status && echo all is well", "all is well");
+
+        await RunAsync(hosts, "edge", "swarm init --accept-data-loss");
+        await JoinAsync("store");
+        await JoinAsync("login", "--set workers.only=true");
+        await RenewTokenAsync();
+        await RunAsync(hosts, "node", "setsid swarm worker start --token-file token --cores 1 <&- &> log &");
+        await WaitForAsync(hosts, "node", "cat log", "lends");
+        await RunAsync(hosts, "edge", "cat > long.cs; swarm campaign run long.cs --detach --id long", $$"""
+            var c = new Swarm.Sdk.Campaign("long");
+            string Job(string name) => $"echo {name} >> {{starts}}; until [ -e {{gate}} ]; do sleep 1; done";
+            c.Step("local").Bash(Job("local")).On("edge");
+            c.Step("worker").Bash(Job("worker")).On("login");
+            c.Step("slurm").Bash(Job("slurm")).On("login").By("slurm");
+            await c.DispatchAsync();
+            """);
+        await Until.HoldsAsync(() => File.ReadAllLines(starts).Length == 3, Replicas.Timeout, "all jobs run");
+
+        await hosts.ShutDownAsync("login");
+        await RunAsync(hosts, "login", $"{profile}swarm agent start --detach");
+        await WaitForHealthAsync();
+
+        await ReaddressAsync("login", "10.98.0.42");
+        await WaitForAsync(hosts, "edge", "swarm agent list", "10.98.0.42:7411");
+        await WaitForAsync(hosts, "edge", "swarm status", "put a new 'swarm worker token' into the worker's token");
+        await RenewTokenAsync();
+        await WaitForHealthAsync();
+
+        await hosts.DestroyAsync("store");
+        await ReaddressAsync("store", "10.98.0.43");
+        await WaitForAsync(hosts, "edge", "swarm status", "'swarm invite store --trusted'");
+        await JoinAsync("store");
+        await WaitForHealthAsync();
+
+        File.WriteAllText(gate, "");
+        await RunAsync(hosts, "edge", "swarm campaign watch long");
+        Assert.Equal(["local", "slurm", "worker"], File.ReadAllLines(starts).Order());
     }
 
     private static Task WaitForAsync(SeparateHosts hosts, string host, string script, string text) => Until.HoldsAsync(

@@ -268,7 +268,8 @@ public sealed class StallQueries
                 campaign, index, cause.Awaited, new($"at a worker of {holder}: {text}", facts with { Worker = worker }),
                 (note.Facts.Cause == StatusCause.WorkerSuspended
                     ? "wait until the batch system resumes it; to start again elsewhere"
-                    : "repair the worker's network; if it is gone for good")
+                    : $"repair the worker's network, or if {holder} has a new address, put a new 'swarm worker token' "
+                        + "into the worker's token file; if it is gone for good")
                 + $", run 'swarm worker revoke {worker}' at {holder}");
         }
 

@@ -25,7 +25,7 @@ internal sealed class SeparateHosts(NamespaceHosts network) : IAsyncDisposable
     internal static async Task<SeparateHosts> CreateAsync(params string[] names)
     {
         SeparateHosts hosts = new(await NamespaceHosts.CreateAsync(names, seed: 1));
-        hosts._homes.File("passwd", string.Concat(
+        hosts._homes.File("passwd", "root:x:0:0::/root:/bin/sh\n" + string.Concat(
             names.Select((name, i) => $"user{i}:x:{FirstUser + i}:{FirstUser + i}::{hosts.HomeOf(name)}:/bin/sh\n")));
         return hosts;
     }
@@ -51,6 +51,23 @@ internal sealed class SeparateHosts(NamespaceHosts network) : IAsyncDisposable
     /// <summary>Runs shell commands as root in a host's network namespace.</summary>
     internal Task ConfigureAsync(string host, string script) => network.RunAsync(host, script);
 
+    /// <summary>Starts a Slurm cluster on a host, which knows the accounts of all.</summary>
+    internal Task<SlurmCluster> StartSlurmAsync(string host)
+    {
+        string[] accounts = ["sh", "-ec", "mount --bind \"$0\" /etc/passwd; exec \"$@\"", _homes.File("passwd")];
+
+        // 'ip netns exec' would hide the cgroups, without which slurmd does not start.
+        string[] prefix = ["nsenter", $"--net=/run/netns/{network.Namespace(host)}", "unshare", "--mount", .. accounts];
+        return SlurmCluster.StartAsync(nodes: 1, place: new(prefix, network.Address(host)));
+    }
+
+    /// <summary>Sends SIGTERM to all processes of a host, and waits until they have ended.</summary>
+    internal async Task ShutDownAsync(string host)
+    {
+        Array.ForEach(await ProcessesOfAsync(host), Signals.Terminate);
+        await Until.HoldsAsync(async () => await ProcessesOfAsync(host) is [], s_timeout, $"{host} is down");
+    }
+
     /// <summary>Unplugs a host, ends its processes and deletes its disk.</summary>
     internal async Task DestroyAsync(string host)
     {
@@ -63,5 +80,13 @@ internal sealed class SeparateHosts(NamespaceHosts network) : IAsyncDisposable
     {
         await _homes.DisposeAsync();
         await network.DisposeAsync();
+    }
+
+    private async Task<int[]> ProcessesOfAsync(string host)
+    {
+        await using ChildProgram ip =
+            ChildProgram.Start([SystemTool.Find("ip")!, "netns", "pids", network.Namespace(host)], []);
+        string listed = (await ip.WaitAsync(s_timeout)).Output;
+        return [.. listed.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
     }
 }

@@ -23,7 +23,7 @@ internal sealed class WorkerToken
     private WorkerToken(string address, Digest pin, ECDsa key) =>
         (Address, _pin, _certificate) = (address, pin, SelfSigned(key));
 
-    /// <summary>The agent's address when the token was made.</summary>
+    /// <summary>The agent's address when the file was written.</summary>
     internal string Address { get; }
 
     /// <summary>Whether the last server had another key than the token names.</summary>
@@ -35,6 +35,29 @@ internal sealed class WorkerToken
         Base64Url.EncodeToString(Encoding.UTF8.GetBytes(address)),
         pin,
         Base64Url.EncodeToString(key.ExportPkcs8PrivateKey()));
+
+    /// <summary>Gives a token file that the agent has written its present address.</summary>
+    internal static void Readdress(string path, string address)
+    {
+        string encoded = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(address));
+        if (ProcFile.Read(path)?.Trim().Split('.') is [Prefix, var old, var pin, var key] && old != encoded)
+        {
+            DurableFile.Replace(path, $"{Prefix}.{encoded}.{pin}.{key}\n");
+        }
+    }
+
+    /// <summary>The address in a file, if that holds any token of the same agent; otherwise null.</summary>
+    internal string? ReadAddress(string path)
+    {
+        try
+        {
+            return Read(path) is var other && other._pin == _pin ? other.Address : null;
+        }
+        catch (Exception unusable) when (unusable is FormatException or SwarmException)
+        {
+            return null;
+        }
+    }
 
     /// <exception cref="SwarmException">The file is unreadable, or open to other users.</exception>
     /// <exception cref="FormatException">It holds no token.</exception>

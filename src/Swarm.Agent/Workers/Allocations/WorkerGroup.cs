@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core.Local.Pilots;
 using Swarm.Core.Primitives;
@@ -63,9 +64,22 @@ internal sealed class WorkerGroup(
         (options, allocator, _autoscaler, Problem) = (settings, by, null, null);
     }
 
-    /// <summary>Takes over the allocations of an earlier process.</summary>
-    internal void Recover() =>
-        Array.ForEach([.. grants.All.Where(one => one.IsAllocation && one.Group == options.Name)], one => Track(one));
+    /// <summary>Takes over the allocations of an earlier process, which may have had another address.</summary>
+    internal void Recover()
+    {
+        foreach (WorkerGrant grant in grants.All.Where(one => one.IsAllocation && one.Group == options.Name))
+        {
+            Track(grant);
+            try
+            {
+                WorkerToken.Readdress(FileOf(grant.Id, ".token"), grants.Address);
+            }
+            catch (Exception failure) when (IsExpected(failure))
+            {
+                Report(failure.Message);
+            }
+        }
+    }
 
     /// <summary>Follows its allocations, and starts and stops some. It waits for no other program.</summary>
     /// <param name="workers">The number of connected workers, by allocation.</param>

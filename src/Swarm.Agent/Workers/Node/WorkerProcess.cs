@@ -24,7 +24,6 @@ public sealed class WorkerProcess : IDisposable
     private readonly RunningClock _time;
     private readonly WorkerToken _token;
     private readonly PeerOptions _peers = PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
-    private readonly AgentDialer _dialer;
     private readonly NodeProbe _probe;
     private readonly string _name;
     private readonly Resources _resources;
@@ -33,6 +32,7 @@ public sealed class WorkerProcess : IDisposable
     private readonly CancellationTokenSource _leaving = new();
     private readonly WallTime _wallTime;
     private (StatusCause Cause, string Text) _whyLeaving = (StatusCause.WorkerLost, "it was stopped");
+    private AgentDialer _dialer;
     private long _connectedAt;
     private bool _wasWelcomed;
 
@@ -43,6 +43,7 @@ public sealed class WorkerProcess : IDisposable
     {
         (_settings, _say) = (settings, say);
         _token = WorkerToken.Read(settings.TokenFile);
+        Address = settings.Address ?? _token.Address;
         _dialer = new AgentDialer(Address, _token, _peers.Dialer);
         _probe = new NodeProbe(Environment.GetEnvironmentVariable, time);
         _name = $"{_probe.Host}-{Convert.ToHexStringLower(RandomBytes.New(4))}";
@@ -58,7 +59,7 @@ public sealed class WorkerProcess : IDisposable
         _wallTime = new WallTime(_probe.AskRemainingAsync, _time);
     }
 
-    private string Address => _settings.Address ?? _token.Address;
+    private string Address { get; set; }
 
     /// <returns>Why it has ended.</returns>
     /// <exception cref="SwarmException">The agent refuses it, or stays away.</exception>
@@ -105,6 +106,11 @@ public sealed class WorkerProcess : IDisposable
                 return _leaving.IsCancellationRequested ? _whyLeaving.Text : dismissal!;
             }
 
+            if (TryFollowAgent())
+            {
+                continue;
+            }
+
             TimeSpan away = _time.GetElapsedTime(_connectedAt);
             runs.EndExpired(away);
             string why = RequireHope(failure, away, hasRuns: runs.Ids.Count > 0);
@@ -113,6 +119,8 @@ public sealed class WorkerProcess : IDisposable
                 reported = _connectedAt;
                 _say($"No connection to {Address}: {why}. " + (runs.Ids.Count > 0
                     ? $"Keeping {runs.Ids.Count} attempt(s) for up to {DurationParser.Write(runs.LongestLease)}."
+                        + (_settings.Address is null
+                            ? $" If the agent has a new address, put a new token into {_settings.TokenFile}." : "")
                     : $"Trying for {DurationParser.Write(_settings.Reconnect)}."));
             }
 
@@ -123,6 +131,19 @@ public sealed class WorkerProcess : IDisposable
         }
 
         return _whyLeaving.Text;
+    }
+
+    // The worker keeps its own key, to which its runs belong.
+    private bool TryFollowAgent()
+    {
+        if (_settings.Address is not null || _token.ReadAddress(_settings.TokenFile) is not { } next || next == Address)
+        {
+            return false;
+        }
+
+        (_dialer, Address) = (new AgentDialer(next, _token, _peers.Dialer), next);
+        _say($"The token file names a new address of the agent: {next}.");
+        return true;
     }
 
     private string RequireHope(Status? failure, TimeSpan away, bool hasRuns)
