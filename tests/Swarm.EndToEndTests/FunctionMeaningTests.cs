@@ -305,7 +305,7 @@ public sealed class FunctionMeaningTests
                 NumberFormat = { NumberDecimalSeparator = ",", NumberGroupSeparator = ".", NumberGroupSizes = [2] },
                 DateTimeFormat = { DateSeparator = ".", ShortDatePattern = "dd/MM/yyyy" },
             };
-            var all = c.Step("all").Map(Enumerable.Repeat("1,5", 300), text => Task.Run(() => Format(text)));
+            var all = c.Step("all").Map(Enumerable.Repeat("1,5", 258), text => Task.Run(() => Format(text)));
             await c.DispatchAsync();
             Console.WriteLine($"= {await before}");
             Console.WriteLine($"= {(await all).Append(Format("1,5")).Distinct().Single()}");

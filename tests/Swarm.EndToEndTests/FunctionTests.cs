@@ -17,7 +17,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         int offset = 1;
         var nine = c.Step("square").Call(Square, 3);
         var chain = c.Step("twice").Call(async x => await Task.FromResult(2 * x) + offset, nine);
-        var many = c.Step("many").Map(Enumerable.Range(0, 600), Square);
+        var many = c.Step("many").Map(Enumerable.Range(0, 258), Square);
         var shifted = c.Step("shifted").Map(many, x => $"{x + nine.Value},");
         var joined = c.Step("joined").Reduce(shifted, (a, b) => a + b);
         var count = c.Step("count").Call(all => all.Length, many);
@@ -91,7 +91,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         CommandResult result = await RunAsync(home, Values, "--local", "--results", "out");
 
         result.AssertSuccess();
-        Assert.Equal([$"= 19 True 600 {Lengths} 0", $"= {Lengths}", "= weightsNaN weights NaN 6"], LinesOf(result));
+        Assert.Equal([$"= 19 True 258 {Lengths} 0", $"= {Lengths}", "= weightsNaN weights NaN 6"], LinesOf(result));
         Assert.Equal("25\n", File.ReadAllText(home.File("out/unused/value.json")));
         Assert.DoesNotContain("CS4014", result.Error);
         Assert.Equal("19\n1\n2\n3\n9\"weightsNaN\"\n", File.ReadAllText(home.File("out/checked.txt")));

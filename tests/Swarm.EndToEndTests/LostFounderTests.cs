@@ -166,14 +166,14 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         TestHome home, string command, string input = "", params string[] flags)
     {
         await using ChildProgram program = ChildProgram.Start(
-            [.. SwarmBinary.Command, .. command.Split(' '), .. flags], [.. home.Variables], home.Folder, input);
+            [.. SwarmBinary.Command, .. command.Split(' '), .. flags], [.. home.FrugalVariables], home.Folder, input);
         return (await program.WaitAsync(Replicas.Timeout)).AssertSuccess();
     }
 
     private async Task CompleteAsync(TestHome home, string name, string script = "true", params string[] flags)
     {
         await using ChildProgram program = ChildProgram.Start(
-            [.. programs.Shape, name, "--bash", "one", script, .. flags], [.. home.Variables], home.Folder);
+            [.. programs.Shape, name, "--bash", "one", script, .. flags], [.. home.FrugalVariables], home.Folder);
         (await program.WaitAsync(Replicas.Timeout)).AssertSuccess();
         await RunAsync(home, $"campaign watch {name}");
     }

@@ -7,6 +7,9 @@ namespace Swarm.EndToEndTests;
 [Trait("Tier", "Full")]
 public sealed class StarterProjectTests
 {
+    private static KeyValuePair<string, string?> SharedCompiler =>
+        TestPrograms.BuildVariables.Single(variable => variable.Key == "UseSharedCompilation");
+
     [Fact]
     public async Task The_project_has_the_includes_and_packages_of_the_campaign_file()
     {
@@ -35,7 +38,7 @@ public sealed class StarterProjectTests
         string designTime = await DotnetAsync(
             home, "msbuild", "my study/p", "-restore", "-t:Compile", "-p:DesignTimeBuild=true",
             "-p:SkipCompilerExecution=true", "-p:ProvideCommandLineArgs=true", "-getItem:CscCommandLineArgs");
-        await DotnetAsync(home, "build", "my study/p", "-warnaserror", "--disable-build-servers");
+        await DotnetAsync(home, "build", "my study/p", "-warnaserror");
 
         Assert.All(["physics.cs", "deep/a.cs", "Constants.cs"], file => Assert.Contains(file, designTime));
     }
@@ -112,7 +115,7 @@ public sealed class StarterProjectTests
             ["campaign", "run", "--local", .. arguments],
             new("NUGET_PACKAGES", home.File("packages")),
             new("MSBUILDDISABLENODEREUSE", "1"),
-            new("UseSharedCompilation", "false"));
+            SharedCompiler);
         return (await run.WaitAsync(TestHome.CommandTimeout)).AssertSuccess();
     }
 
@@ -138,7 +141,7 @@ public sealed class StarterProjectTests
         await using ChildProgram dotnet = ChildProgram.Start(
             ["dotnet", .. arguments, "-nodeReuse:false"],
             [
-                .. home.Variables, new("NUGET_PACKAGES", home.File("packages")),
+                .. home.Variables, new("NUGET_PACKAGES", home.File("packages")), SharedCompiler,
                 new("DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE", "1"),
             ],
             home.Folder);

@@ -34,7 +34,9 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
 
     private const string ByHand = """
         for lines in 3 68000; do
-          mkdir $lines hand; (cd $lines; sh -e ../make.sh $lines); cp -R $lines/d hand; chmod -R a-w $lines
+          mkdir $lines; (cd $lines; sh -e ../make.sh $lines); chmod -R a-w $lines
+          if [ -e change-$lines ]; then continue; fi
+          mkdir hand; cp -R $lines/d hand; chmod -R u+w hand
           (cd hand; sh -e ../read.sh > ../read-$lines; sh -e ../change.sh > ../change-$lines); rm -r hand
         done
         find 3 68000 -type f | sort | xargs cksum > before
@@ -74,6 +76,10 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         """;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly string[] s_references = ["read-3", "change-3", "read-68000", "change-68000"];
+
+    // What the tools give by hand is the same for all places, so only the first test runs them.
+    private static readonly Dictionary<string, string> s_byHand = [];
 
     [RequiresTool("nats-server", "samtools", "sqlite3", "bwrap", AsOrdinaryUser = true)]
     [Trait("Run", "CI")]
@@ -211,9 +217,15 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         home.File("read.sh", Read);
         home.File("change.sh", Change);
         home.File("c.cs", Campaign.Replace("PLACE", place, StringComparison.Ordinal));
+        foreach ((string name, string text) in s_byHand)
+        {
+            home.File(name, text);
+        }
+
         try
         {
             await RunAsync(home, "sh", "-ec", ByHand);
+            Array.ForEach(s_references, file => s_byHand[file] = File.ReadAllText(home.File(file)));
             await RunAsync(home, [.. SwarmBinary.Command, "campaign", "run", "c.cs", "--results", "out", .. flags]);
             await RunAsync(home, "sh", "-ec", Compare);
         }
@@ -226,7 +238,7 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
     private static async Task RunAsync(TestHome home, params string[] command)
     {
         await using ChildProgram program =
-            ChildProgram.Start(command, [.. home.Variables, new("XDG_CONFIG_HOME", home.Folder)], home.Folder);
+            ChildProgram.Start(command, [.. home.FrugalVariables, new("XDG_CONFIG_HOME", home.Folder)], home.Folder);
         (await program.WaitAsync(s_limit)).AssertSuccess();
     }
 }

@@ -43,6 +43,9 @@ internal sealed class TestHome : IAsyncDisposable
         new("DOTNET_TC_CallCounting", "0"),
     ];
 
+    /// <summary>The same without the public CAs and multicore JIT.</summary>
+    internal IEnumerable<KeyValuePair<string, string?>> FrugalVariables => [.. Variables, .. s_frugal];
+
     /// <summary>The state folder of an agent.</summary>
     internal string StateOf(string agent) => Path.Combine(Folder, "state", "swarm", agent);
 
@@ -82,7 +85,7 @@ internal sealed class TestHome : IAsyncDisposable
     internal ChildProgram Start(AgentLaunchOptions launch, IEnumerable<string> arguments) =>
         ChildProgram.Start(
             [.. launch.Prefix, .. SwarmBinary.Command, .. arguments],
-            [.. Variables, .. s_frugal, .. launch.Variables],
+            [.. FrugalVariables, .. launch.Variables],
             Folder,
             onExit: _ports.ClaimSaved);
 
@@ -104,7 +107,7 @@ internal sealed class TestHome : IAsyncDisposable
     internal async Task<CommandResult> RunWithInputAsync(string input, params string[] arguments)
     {
         await using ChildProgram program = ChildProgram.Start(
-            [.. SwarmBinary.Command, .. arguments], [.. Variables], Folder, input, _ports.ClaimSaved);
+            [.. SwarmBinary.Command, .. arguments], [.. FrugalVariables], Folder, input, _ports.ClaimSaved);
         return await program.WaitAsync(CommandTimeout);
     }
 

@@ -158,7 +158,7 @@ internal sealed class TestSwarm : IAsyncDisposable
         await using ChildProgram program = ChildProgram.Start(
             [.. _programs.Shape, .. shape],
             [
-                .. Home.Variables, new("SWARM_AGENT", agent), new("SWARM_CAMPAIGN_ID", id),
+                .. Home.FrugalVariables, new("SWARM_AGENT", agent), new("SWARM_CAMPAIGN_ID", id),
                 new("SWARM_CAMPAIGN_DIR", Home.Folder),
             ],
             Home.Folder);

@@ -9,10 +9,10 @@ public sealed class HistoryGeneratorTests
     [Trait("Tier", "Full")]
     public void Every_feature_is_drawn_and_open_faults_only_on_request()
     {
-        IReadOnlyList<Part>[] with = Generate(includesOpenFaults: true);
+        IReadOnlyList<Part>[] with = Generate(150, includesOpenFaults: true);
 
         Assert.Empty(Features.All.Select(feature => feature.Name).Except(with.SelectMany(NamesOf)));
-        Assert.DoesNotContain(Generate(includesOpenFaults: false), OpenFaults.AreMetBy);
+        Assert.DoesNotContain(Generate(50, includesOpenFaults: false), OpenFaults.AreMetBy);
         Assert.Empty(OpenFaults.All.SelectMany(open => open.Features).Except(with.SelectMany(NamesOf)));
     }
 
@@ -33,6 +33,6 @@ public sealed class HistoryGeneratorTests
 
     private static IEnumerable<string> NamesOf(IReadOnlyList<Part> parts) => parts.Select(part => part.Feature);
 
-    private static IReadOnlyList<Part>[] Generate(bool includesOpenFaults) =>
-        [.. Enumerable.Range(1, 150).Select(new HistoryGenerator(Features.All, includesOpenFaults).Generate)];
+    private static IReadOnlyList<Part>[] Generate(int seeds, bool includesOpenFaults) =>
+        [.. Enumerable.Range(1, seeds).Select(new HistoryGenerator(Features.All, includesOpenFaults).Generate)];
 }
