@@ -1,17 +1,22 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
+using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A function gives what it would give in the campaign's program, or says why it cannot.</summary>
-public sealed class FunctionMeaningTests
+public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper output)
+    : IClassFixture<SoloSwarm>, IDisposable
 {
+    public void Dispose() => solo.WriteLogs(output);
+
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
     public async Task Small_programs_give_what_they_give_when_they_are_called_directly()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             using System.Collections.Concurrent;
@@ -77,7 +82,7 @@ public sealed class FunctionMeaningTests
                 public bool Equals(string? a, string? b) => a?.Length == b?.Length;
                 public int GetHashCode(string one) => one.Length;
             }
-            """, "--local");
+            """);
 
         result.AssertSuccess();
         Assert.Equal(Enumerable.Repeat("= same", 14), LinesOf(result));
@@ -133,7 +138,7 @@ public sealed class FunctionMeaningTests
     [Trait("Run", "CI")]
     public async Task A_function_has_the_time_zone_of_the_program_also_where_its_host_knows_none()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             Environment.SetEnvironmentVariable("TZ", "Australia/Adelaide");
@@ -152,7 +157,7 @@ public sealed class FunctionMeaningTests
             Console.WriteLine($"= {await chosen}");
 
             static (string, DateTime) Describe(DateTime d) => ($"{d:s} {d.ToUniversalTime():s}", d.AddMonths(6));
-            """, "--local");
+            """);
 
         result.AssertSuccess();
         Assert.Equal(
@@ -165,7 +170,7 @@ public sealed class FunctionMeaningTests
     [Trait("Run", "CI")]
     public async Task A_function_without_a_result_takes_arguments()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, $$"""
             using Swarm.Sdk;
@@ -185,7 +190,7 @@ public sealed class FunctionMeaningTests
 
             static void Note(int n) => File.WriteAllText($"{{home.File("note")}}{n}", "");
             static async Task Later(int n) { await Task.Delay(10); Note(n); }
-            """, "--local");
+            """);
 
         result.AssertSuccess();
         Assert.All([1, 2, 3, 4, 6, 8], n => Assert.True(File.Exists(home.File($"note{n}")), $"{n}"));
@@ -196,7 +201,7 @@ public sealed class FunctionMeaningTests
     [Trait("Run", "CI")]
     public async Task Static_fields_have_the_values_that_the_program_has_given_them()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             var c = new Swarm.Sdk.Campaign("statics");
@@ -247,7 +252,7 @@ public sealed class FunctionMeaningTests
             static class Derived { public static readonly double[] Rates = [S.Rate * 2]; }
             class Shape { public virtual int Area => 0; }
             class Square : Shape { public override int Area => S.Side * S.Side; }
-            """, "--local");
+            """);
 
         Assert.Equal([.. Enumerable.Repeat("= same", 6), "= 01 4 5 6"], LinesOf(result));
         Assert.All(
@@ -294,7 +299,7 @@ public sealed class FunctionMeaningTests
     [Trait("Run", "CI")]
     public async Task A_function_has_the_formats_that_the_program_had_when_its_step_was_added()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             using System.Globalization;
@@ -310,7 +315,7 @@ public sealed class FunctionMeaningTests
             Console.WriteLine($"= {await before}");
             Console.WriteLine($"= {(await all).Append(Format("1,5")).Distinct().Single()}");
             static string Format(string text) => $"{double.Parse(text) * 1000:N1} {new DateTime(2027, 1, 4):d}";
-            """, "--local");
+            """);
 
         Assert.Equal(["= 15,000.0 01/04/2027", "= 15.00,0 04.01.2027"], LinesOf(result));
     }

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
@@ -7,7 +8,8 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The functions of a campaign file give their values and failures.</summary>
 [Trait("Tier", "Full")]
-public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<SoloSwarm>, IClassFixture<TestPrograms>, IDisposable
 {
     private const string Values = """
         using Swarm.Sdk;
@@ -81,6 +83,8 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         await best;
         """;
 
+    public void Dispose() => solo.WriteLogs(output);
+
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
     public async Task Calls_maps_reductions_and_files_give_their_values()
@@ -102,7 +106,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     public async Task An_exception_a_crash_or_a_timeout_costs_only_its_call()
     {
         const string Thrown = "System.TimeoutException in c.cs:3: the frame is dark";
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        TestSwarm swarm = await solo.UseAsync();
 
         CommandResult result = await RunAsync(swarm.Home, Failures);
 
@@ -129,7 +133,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             await c.DispatchAsync();
             Console.WriteLine($"= {string.Join(' ', await hosts)}");
             """;
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        TestSwarm swarm = await solo.UseAsync();
         async Task<string[]> HostsAsync(string text, params string[] flags) =>
             LinesOf(await RunAsync(swarm.Home, text, flags))[0].Split(' ')[1..];
 
@@ -207,7 +211,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     [RequiresTool("nats-server")]
     public async Task An_exit_a_recursion_or_a_future_as_text_fails_with_its_cause()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             var c = new Swarm.Sdk.Campaign("slips");
@@ -217,7 +221,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             c.Step("deep").Call(n => Descend(n), 1);
             await c.DispatchAsync();
             static int Descend(int n) => Descend(n + 1) * Descend(n);
-            """, "--local");
+            """);
 
         Assert.All(
             ["3 failed", "instead of calling Environment.Exit", "write future.Value", "Descend"],
@@ -298,7 +302,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     [RequiresTool("nats-server")]
     public async Task A_function_of_a_base_type_gets_the_whole_value()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, """
             var c = new Swarm.Sdk.Campaign("variance");
@@ -311,7 +315,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             Console.WriteLine($"= {await one} {(await all)[0]} {await length}");
             record Disc(int Outer) { public virtual int Area => Outer * Outer; }
             record Ring(int Outer, int Inner) : Disc(Outer) { public override int Area => base.Area - Inner * Inner; }
-            """, "--local");
+            """);
 
         Assert.Equal(["= 5 8 5000"], LinesOf(result));
     }
@@ -430,7 +434,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_published_library_runs_on_the_bundled_runtime()
+    public async Task A_published_library_runs_on_the_bundled_runtime_and_a_class_names_the_library_that_it_lacks()
     {
         await using TestHome home = new();
         Directory.CreateDirectory(home.File("library"));
@@ -439,28 +443,13 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         CommandResult result = await RunAsync(home, $"""
             var c = new Swarm.Sdk.Campaign("library");
             c.Function("a", "library", "{typeof(PublishedFunctions)}.Square", 3).Writes("result.json");
+            c.Function("b", "library", "{typeof(FunctionTests)}.Any");
             await c.DispatchAsync();
             """, "--local", "--results", "out");
 
-        result.AssertSuccess();
-        Assert.Equal("9\n", File.ReadAllText(home.File("out/a/result.json")));
-    }
-
-    [RequiresTool("nats-server")]
-    public async Task A_published_class_names_the_library_that_it_lacks()
-    {
-        await using TestHome home = new();
-        Directory.CreateDirectory(home.File("library"));
-        File.Copy(typeof(FunctionTests).Assembly.Location, home.File("library/library.dll"));
-
-        CommandResult result = await RunAsync(home, $"""
-            var c = new Swarm.Sdk.Campaign("library");
-            c.Function("a", "library", "{typeof(FunctionTests)}.Any");
-            await c.DispatchAsync();
-            """, "--local");
-
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("'xunit.core,", result.Output);
+        Assert.All(["1 failed", "'xunit.core,"], text => Assert.Contains(text, result.Output));
+        Assert.Equal("9\n", File.ReadAllText(home.File("out/a/result.json")));
     }
 
     [RequiresTool("nats-server", "dotnet")]

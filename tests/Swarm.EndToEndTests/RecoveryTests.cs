@@ -28,10 +28,12 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task Replicas_that_run_the_old_log_stop_when_a_member_calls_from_an_unknown_address()
+    public async Task Old_replicas_stop_at_a_call_from_an_unknown_address_and_only_the_size_limit_stays_on()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddCandidatesAsync("a", "b", "c");
+        await swarm.AddAsync("a", Replicas.Launch, "--set", "pool.maxBytes=50000000");
+        await swarm.AddCandidatesAsync("b", "c");
+        await RetentionAsync("--max-age", "1d");
         await RecoverAsync(swarm);
         TestAgent[] old = [swarm["a"], swarm["c"]];
         await Task.WhenAll(old.Select(agent => agent.StartAsync()));
@@ -40,6 +42,10 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         File.Delete(Path.Combine(swarm["b"].StateFolder, "port"));
         await swarm["b"].StartAsync();
 
+        string stream = Directory
+            .GetDirectories($"{swarm["b"].StateFolder}/broker/js/jetstream", "SWARM_LOG_*", SearchOption.AllDirectories)
+            .Single();
+        Assert.Contains("\"max_bytes\":50000000", File.ReadAllText($"{stream}/meta.inf"), StringComparison.Ordinal);
         foreach (TestAgent agent in old)
         {
             CommandResult ended = await agent.WaitForExitAsync(Replicas.Timeout);
@@ -57,6 +63,14 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         CommandResult forgotten = (await swarm.PoolAsync("b", "lost", "--forget")).AssertSuccess();
         Assert.Equal("lost", Assert.Single(forgotten.Json.EnumerateArray()).GetProperty("name").GetString());
         Assert.Equal(0, (await swarm.PoolAsync("c", "lost")).AssertSuccess().Json.GetArrayLength());
+
+        Assert.Equal("suspended", await RetentionAsync());
+        await RetentionAsync("--max-age", "1d");
+        Assert.Equal("on", await RetentionAsync());
+
+        async Task<string?> RetentionAsync(params string[] flags) =>
+            (await swarm.JsonAsync(["campaign", "retention", "--agent", "b", .. flags]))
+                .GetProperty("retention").GetString();
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
@@ -80,39 +94,22 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task The_size_limit_stays_and_the_retention_is_suspended_until_it_is_set_again()
+    public async Task A_member_waits_for_the_replicas_and_if_it_outlives_them_says_how_to_join_the_restored_swarm()
     {
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddAsync("a", Replicas.Launch, "--set", "pool.maxBytes=50000000");
-        await swarm.AddCandidatesAsync("b", "c");
-        await RetentionAsync("--max-age", "1d");
-
-        await RecoverAsync(swarm);
-        await swarm["b"].StartAsync();
-
-        string stream = Directory
-            .GetDirectories($"{swarm["b"].StateFolder}/broker/js/jetstream", "SWARM_LOG_*", SearchOption.AllDirectories)
-            .Single();
-        Assert.Contains("\"max_bytes\":50000000", File.ReadAllText($"{stream}/meta.inf"), StringComparison.Ordinal);
-        await swarm.WaitForViewAsync("b", "b");
-        Assert.Equal("suspended", await RetentionAsync());
-        await RetentionAsync("--max-age", "1d");
-        Assert.Equal("on", await RetentionAsync());
-
-        async Task<string?> RetentionAsync(params string[] flags) =>
-            (await swarm.JsonAsync(["campaign", "retention", "--agent", "b", .. flags]))
-                .GetProperty("retention").GetString();
-    }
-
-    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task A_member_that_outlived_all_replicas_says_how_to_join_the_restored_swarm()
-    {
+        string[] replicas = ["a", "b", "c"];
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddCandidatesAsync("a", "b", "c", "d");
         string backup = swarm.Home.File("log.tar");
         (await swarm.PoolAsync("a", "backup", backup)).AssertSuccess();
-        (await swarm.PoolAsync("a", "replicate", "a", "b", "c")).AssertSuccess();
-        await swarm.WaitForCopiesAsync("d", ["a", "b", "c"]);
+        (await swarm.PoolAsync("a", ["replicate", .. replicas])).AssertSuccess();
+        await swarm.WaitForCopiesAsync("d", replicas);
+        await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
+
+        swarm["d"].Launch();
+        await swarm["d"].WaitForLogAsync("replication: the agent at");
+        await Task.WhenAll(replicas.Select(name => swarm[name].StartAsync()));
+        await swarm.WaitForViewAsync("a", "a", "b", "c", "d");
+
         await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
         string state = swarm["a"].StateFolder;
         Directory.Delete($"{state}/broker", recursive: true);
@@ -131,23 +128,6 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         File.Delete($"{swarm["d"].StateFolder}/replicas.json");
         await swarm["d"].StartAsync();
         await swarm.WaitForViewAsync("d", "a", "d");
-    }
-
-    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task A_member_that_boots_first_waits_for_the_replicas()
-    {
-        string[] replicas = ["a", "b", "c"];
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddCandidatesAsync([.. replicas, "d"]);
-        (await swarm.PoolAsync("a", ["replicate", .. replicas])).AssertSuccess();
-        await swarm.WaitForCopiesAsync("d", replicas);
-        await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
-
-        swarm["d"].Launch();
-        await swarm["d"].WaitForLogAsync("replication: the agent at");
-        await Task.WhenAll(replicas.Select(name => swarm[name].StartAsync()));
-
-        await swarm.WaitForViewAsync("a", "a", "b", "c", "d");
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
