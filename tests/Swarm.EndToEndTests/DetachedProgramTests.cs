@@ -221,7 +221,6 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Run", "CI")]
     public async Task A_trigger_runs_it_for_each_file_and_what_cannot_be_honoured_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");

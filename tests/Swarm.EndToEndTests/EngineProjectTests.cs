@@ -127,6 +127,7 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
     };
 
     [RequiresTool("nats-server", "snakemake")]
+    [Trait("Tier", "Full")]
     public async Task A_snakemake_project_that_was_run_and_edited_by_hand_with_its_results_folder_inside()
     {
         await using TestHome home = new();

@@ -167,7 +167,6 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_function_without_a_result_takes_arguments()
     {
         TestHome home = (await solo.UseAsync()).Home;

@@ -61,7 +61,6 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_program_waits_for_pauses_and_people_and_a_resume_waits_for_neither_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");

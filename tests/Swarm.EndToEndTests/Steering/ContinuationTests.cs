@@ -161,7 +161,6 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_program_goes_on_when_its_agent_is_killed_and_started_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
@@ -179,7 +178,6 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task The_local_agent_stops_after_an_interrupt_and_the_printed_command_starts_it_again()
     {
         await using TestHome home = new();
@@ -193,7 +191,6 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_colleague_continues_their_own_campaign_and_no_other()
     {
         await using SharedFacility facility = await SharedFacility.StartAsync();

@@ -248,7 +248,6 @@ public sealed class ProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Run", "CI")]
     public async Task Each_firing_knows_its_time_and_a_template_that_reads_the_clock_is_warned()
     {
         TestSwarm swarm = await solo.UseAsync();
