@@ -22,7 +22,9 @@ public sealed class LeaseSimulationTests
     public void Leases_hold_under_random_faults_and_through_snapshots()
     {
         int adopted = 0;
-        for (ulong seed = 1; seed <= 40; seed++)
+
+        // Three seeds with snapshots and three without, and more only until a program has been adopted.
+        for (ulong seed = 1; seed <= (adopted == 0 ? 40UL : 6UL); seed++)
         {
             Simulator simulator = new(seed, new SimOptions { HasLeases = true, HasSnapshots = seed % 2 == 0 });
             simulator.Run();

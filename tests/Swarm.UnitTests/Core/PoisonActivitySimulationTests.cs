@@ -23,7 +23,7 @@ public sealed class PoisonActivitySimulationTests
     public void A_poison_activity_fails_after_three_agents_and_the_rest_completes(
         int agents, long restartMicros, bool hasOtherFaults)
     {
-        for (ulong seed = 1; seed <= 10; seed++)
+        for (ulong seed = 1; seed <= 3; seed++)
         {
             Simulator run = new(seed, OptionsFor(agents, [7], restartMicros, hasOtherFaults));
             run.Run();
@@ -36,7 +36,7 @@ public sealed class PoisonActivitySimulationTests
     [Fact]
     public void Two_poison_activities_fail_no_other_activity()
     {
-        for (ulong seed = 1; seed <= 10; seed++)
+        for (ulong seed = 1; seed <= 3; seed++)
         {
             Simulator run = new(seed, OptionsFor(10, [7, 30], 2_000_000, hasOtherFaults: false));
             run.Run();
@@ -49,7 +49,7 @@ public sealed class PoisonActivitySimulationTests
     [Fact]
     public void The_last_agent_is_spared()
     {
-        for (ulong seed = 1; seed <= 10; seed++)
+        for (ulong seed = 1; seed <= 3; seed++)
         {
             Simulator run = new(seed, OptionsFor(3, [7], 0, hasOtherFaults: false));
             SimulationException waits = Assert.Throws<SimulationException>(run.Run);

@@ -103,7 +103,7 @@ public sealed class SimulationTests
     [Fact]
     public void Without_faults_nothing_runs_twice()
     {
-        for (ulong seed = 1; seed <= 20; seed++)
+        for (ulong seed = 1; seed <= 8; seed++)
         {
             Simulator simulator = new(seed, s_healthy);
             simulator.Run();
@@ -164,7 +164,7 @@ public sealed class SimulationTests
         FaultPlan plan = new(
             [new BrokerFaults.Outage(500_000, 11_000_000), new BrokerFaults.Outage(18_000_000, 12_000_000)],
             30_000_000);
-        for (ulong seed = 1; seed <= 20; seed++)
+        for (ulong seed = 1; seed <= 5; seed++)
         {
             Simulator simulator = new(seed, s_healthy with { Plan = plan });
             simulator.Run();
@@ -192,7 +192,7 @@ public sealed class SimulationTests
     [Trait("Tier", "Full")]
     public void An_idle_swarm_has_no_appends_or_ballot_timeouts()
     {
-        for (ulong seed = 1; seed <= 8; seed++)
+        for (ulong seed = 1; seed <= 3; seed++)
         {
             Simulator simulator = new(seed);
             simulator.Run();

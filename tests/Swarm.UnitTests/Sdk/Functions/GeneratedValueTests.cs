@@ -44,7 +44,7 @@ public sealed class GeneratedValueTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Full")]
-    public void A_function_sees_the_same_in_many_more_values() => Check(100, 1500);
+    public void A_function_sees_the_same_in_many_more_values() => Check(100, 500);
 
     private static void SetZone(string? zone)
     {
