@@ -14,8 +14,8 @@ public sealed class PageTests(DashboardFixture fixture)
     public async Task Every_view_is_accessible_shows_user_text_as_text_and_loads_nothing_foreign()
     {
         await using Tab tab = await OpenAsync();
-        foreach ((string path, string selector, string text) in new[]
-        {
+        (string Path, string Selector, string Text)[] texts =
+        [
             ("/", "#list", DashboardFixture.Markup),
             ("/swarm", "#membership", "solo joined"),
             ("/swarm", "#log", "swarm pool replicate"),
@@ -31,10 +31,15 @@ public sealed class PageTests(DashboardFixture fixture)
             (Campaign + "/activities/2", "#message", "is broken"),
             (Campaign + "/activities/draw/lineage", "#runs", "echo 42"),
             ("/campaigns/%3Cb%3Enone", "#problem", "<b>none"),
-        })
+        ];
+        foreach (string path in texts.Select(one => one.Path).Distinct())
         {
             await tab.GoAsync(path);
-            await tab.Expect(selector).ToContainTextAsync(text);
+            foreach ((_, string selector, string text) in texts.Where(one => one.Path == path))
+            {
+                await tab.Expect(selector).ToContainTextAsync(text);
+            }
+
             await tab.Expect("main script, main b, img[src=x]").ToHaveCountAsync(0);
             await tab.AssertAccessibleAsync();
         }

@@ -51,10 +51,15 @@ internal sealed class Tab : IAsyncDisposable
     internal async Task AssertAccessibleAsync()
     {
         await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
-        AxeResult light = await Page.RunAxe();
+
+        // All rules run, but of a rule that passes only one element is described, which saves much time.
+        AxeResult light = await Page.RunAxe(new AxeRunOptions { ResultTypes = [ResultType.Violations] });
         await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
-        AxeResult dark = await Page.RunAxe(
-            new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] } });
+        AxeResult dark = await Page.RunAxe(new AxeRunOptions
+        {
+            RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] },
+            ResultTypes = [ResultType.Violations],
+        });
         string[] violations =
         [
             .. light.Violations.Concat(dark.Violations).Select(
