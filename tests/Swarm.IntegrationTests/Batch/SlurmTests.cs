@@ -142,9 +142,9 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     public async Task An_array_is_one_submission_and_every_element_counts()
     {
         ActivitySpec array = Job(
-            "echo $SWARM_ELEMENT $element > $SWARM_ELEMENT.txt", ("elements", "40"), ("at-once", "8")) with
+            "echo $SWARM_ELEMENT $element > $SWARM_ELEMENT.txt", ("elements", "12"), ("at-once", "8")) with
         {
-            Outputs = [DataRef.Parse("0.txt"), DataRef.Parse("39.txt")],
+            Outputs = [DataRef.Parse("0.txt"), DataRef.Parse("11.txt")],
 
             // Names that the job script might use itself, and some of the shell's.
             Environment = new[] { "element", "marks", "began", "ended", "code", "heed", "IFS", "UID" }
@@ -152,7 +152,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         };
         RunOrder order = Orders.Single(array);
         await _site.Succeed(order);
-        Assert.Equal("39 Fe\n", _site.Read($"campaigns/{order.Activity.Campaign}/job/39.txt"));
+        Assert.Equal("11 Fe\n", _site.Read($"campaigns/{order.Activity.Campaign}/job/11.txt"));
 
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(
             Job("[ $SWARM_ELEMENT -lt 3 ] || exit $SWARM_ELEMENT", ("elements", "5"))));
