@@ -124,6 +124,7 @@ public sealed class MissingResultTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_emptied_disk_shows_in_old_and_archived_campaigns()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
@@ -164,6 +165,7 @@ public sealed class MissingResultTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_retry_is_neither_advised_nor_accepted_once_the_signer_is_revoked()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -24,6 +24,7 @@ public sealed class LoggedValueTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void A_campaign_puts_no_more_values_into_the_log_than_its_budget()
     {
         const int Fitting = (int)(LoggedValues.MaxCampaignBytes / LoggedValues.MaxBytes);

@@ -34,6 +34,7 @@ public sealed class MembershipScenarioTests
     [Theory]
     [InlineData(1, 100, 8)]
     [InlineData(20, 50, 4)]
+    [Trait("Tier", "Full")]
     public void Many_join_at_once(int first, int more, int views)
     {
         MembershipScenario scenario = new(1, first + more);

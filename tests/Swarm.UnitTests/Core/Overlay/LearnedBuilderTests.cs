@@ -27,6 +27,7 @@ public sealed class LearnedBuilderTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Trained_weights_beat_zero_weights()
     {
         LatencyMatrix[] matrices =

@@ -22,6 +22,7 @@ public sealed class SingleStartTests
 
     [Theory]
     [MemberData(nameof(Scenarios))]
+    [Trait("Tier", "Full")]
     public void A_simulated_swarm_starts_it_again_only_on_request(string name) =>
         Assert.Null(Record.Exception(() => StartCommand.Run(name)));
 
