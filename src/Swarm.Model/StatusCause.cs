@@ -74,4 +74,7 @@ public enum StatusCause
 
     /// <summary>The attempt goes on with the program of the one before, whose agent has returned.</summary>
     ProgramKept = 23,
+
+    /// <summary>All processes of the agent's host got SIGTERM, as at a shutdown.</summary>
+    HostShutDown = 24,
 }

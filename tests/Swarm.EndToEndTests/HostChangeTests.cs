@@ -57,7 +57,8 @@ public sealed class HostChangeTests
             hosts, host, $"{profile}swarm join --accept-data-loss {flags}",
             await RunAsync(hosts, "edge", $"swarm invite {host} --trusted"));
         async Task RenewTokenAsync() => await RunAsync(
-            hosts, "node", "umask 77; cat > token", await RunAsync(hosts, "login", "swarm worker token --output quiet"));
+            hosts, "node", "umask 77; cat > token",
+            await RunAsync(hosts, "login", "swarm worker token --to token > /dev/null; cat token"));
         Task ReaddressAsync(string host, string address) =>
             hosts.ConfigureAsync(host, $"ip address flush dev eth0; ip address add {address}/24 dev eth0");
         Task WaitForHealthAsync() => WaitForAsync(hosts, "edge", "swarm status && echo all is well", "all is well");

@@ -58,6 +58,7 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
         Assert.Contains("unreachable", $"{await swarm.JsonAsync("worker", "list")}");
 
         WriteTool(swarm, "true");
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
         await using ChildProgram next = StartWorker(swarm);
         await swarm.WaitForEndAsync(id, "a");
         Assert.Contains("its process has ended", $"{await swarm.JsonAsync("activity", "show", $"{id}/a")}");

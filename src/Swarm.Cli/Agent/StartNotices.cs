@@ -15,7 +15,8 @@ internal static class StartNotices
         {
             context.Terminal.WriteMessage(
                 $"Agent '{config.Name}' has founded a new swarm. If it was meant to join one: stop it, move "
-                + $"'{config.StateFolder}' away, and enrol it with 'swarm ca join', or start it with --join.");
+                + $"'{config.StateFolder}' away, and run 'swarm join' with an invitation. Without 'swarm init', enrol "
+                + "it with 'swarm ca join', or start it with --join.");
             return;
         }
 

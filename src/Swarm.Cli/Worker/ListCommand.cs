@@ -25,8 +25,8 @@ internal static class ListCommand
             if (all.Groups.Count == 0 && context.Form == OutputForm.Table)
             {
                 context.Terminal.WriteMessage(
-                    "No workers. Add one with 'swarm worker token' and 'swarm worker start', or the nodes of a "
-                    + "cluster with 'swarm worker add'.");
+                    "This agent has no workers; --agent asks another. Add one with 'swarm worker token' and "
+                    + "'swarm worker start', or the nodes of a cluster with 'swarm worker add'.");
             }
 
             return ExitCode.Done;

@@ -22,7 +22,7 @@ internal static class TokenCommand
         Option<string?> owner = new("--owner") { Description = "Give them only this user's work", HelpName = "USER" };
         Option<TimeSpan> valid = CaOptions.Span("--valid", "How long it admits workers", TimeSpan.FromDays(30));
         Option<string?> file =
-            new("--to") { Description = "Write it to a new file that only you can read", HelpName = "FILE" };
+            new("--to") { Description = "Write it to a private file, which is new or holds a token", HelpName = "FILE" };
         return binder.Bind(
             new Command("token", "Make a token with which any number of workers connect") { group, owner, valid, file },
             parsed => new Options(
@@ -92,6 +92,13 @@ internal static class TokenCommand
     {
         try
         {
+            // A worker reads its agent's new address from the file of its earlier token.
+            if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and < 4096 }
+                && File.ReadAllText(path).StartsWith(token.Split('.')[0] + ".", StringComparison.Ordinal))
+            {
+                File.Delete(path);
+            }
+
             using StreamWriter file = new(path, new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,

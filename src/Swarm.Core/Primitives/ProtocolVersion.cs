@@ -167,6 +167,9 @@ public static class ProtocolVersion
     /// <summary>An agent that returns after a lease gets the activity again, unless another has taken it.</summary>
     public const int KeptRuns = 24;
 
+    /// <summary>Work that an agent has given up because it was stopped does not avoid that agent afterwards.</summary>
+    public const int BlamelessStops = 24;
+
     /// <summary>A trigger can exempt the campaigns that wait for an absent host from its concurrency limit.</summary>
     public const int ExemptWaits = 24;
 

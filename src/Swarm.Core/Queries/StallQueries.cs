@@ -268,8 +268,8 @@ public sealed class StallQueries
                 campaign, index, cause.Awaited, new($"at a worker of {holder}: {text}", facts with { Worker = worker }),
                 (note.Facts.Cause == StatusCause.WorkerSuspended
                     ? "wait until the batch system resumes it; to start again elsewhere"
-                    : $"repair the worker's network, or if {holder} has a new address, put a new 'swarm worker token' "
-                        + "into the worker's token file; if it is gone for good")
+                    : $"repair the worker's network, or start it again; if {holder} has a new address, put a new "
+                        + "'swarm worker token' into the worker's token file; if it is gone for good")
                 + $", run 'swarm worker revoke {worker}' at {holder}");
         }
 
@@ -289,7 +289,8 @@ public sealed class StallQueries
             : holder.IsSite && note.Facts.Covered is null ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
             : _state.Ledger.IsRestarting(campaign.Activities[index].Holder)
-                ? $"{holder} is being restarted; if it is not back in a minute, see its log" : RemedyFor(holder);
+                ? $"{holder} was shut down or is restarting; start it if it is not back in a minute"
+                : RemedyFor(holder);
         return Create(campaign, index, cause.Awaited, new(reason, facts), remedy);
     }
 

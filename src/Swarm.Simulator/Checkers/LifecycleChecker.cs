@@ -36,6 +36,9 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
     private long _micros;
     private long _workMicros;
 
+    /// <summary>The active protocol version.</summary>
+    internal int Protocol { get; set; }
+
     /// <summary>The number of accepted results.</summary>
     internal int Results { get; private set; }
 
@@ -413,7 +416,9 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             lifecycle.MissedAt.Add(lifecycle.Holder.Agent);
             _witnesses.Add(lifecycle.Holder.Agent);
         }
-        else if (!isGone && result is ActivityOutcome.Failed or ActivityOutcome.Released)
+        else if (!isGone && result is ActivityOutcome.Failed or ActivityOutcome.Released
+            && !(Protocol >= 24 && !lifecycle.Holder.Agent.IsSite && result is ActivityOutcome.Released
+                and ({ Code: ErrorCode.Draining } or { Facts.Cause: StatusCause.HostShutDown })))
         {
             lifecycle.FailedAt.Add(lifecycle.Holder.Agent);
         }

@@ -56,6 +56,7 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
             ? _rings.Check(rings, isApplied, _views.View, queries.Swarm) : null;
         LogEntry allowed = isApplied && entry.Event is LogEntry.Assigned decided
             ? _shares.Apply(decided, events, queries) : entry.Event;
+        _lifecycles.Protocol = Protocol;
         wrong ??= _lifecycles.Check(entry with { Event = allowed }, events, isApplied, _views.View);
         MemberView before = _views.View;
         wrong ??= _views.Check(entry, isApplied, queries);

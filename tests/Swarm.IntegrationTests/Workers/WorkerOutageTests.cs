@@ -51,7 +51,8 @@ public sealed class WorkerOutageTests
         await LendingAgent.UntilAsync(() => Runs(lender, "kept") && Runs(lender, "expired") && Runs(lender, "short"));
 
         await path.CutAsync();
-        await lender.UntilListedAsync(list => list.Workers is [{ Attempts: 2 } one] && one.Note.StartsWith(Awaited));
+        await lender.UntilListedAsync(list => list.Workers is [{ Attempts: 3 } one] && one.Note.StartsWith(Awaited));
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(1).State == ActivityState.Queued);
         await lender.UntilAsync(queries => queries.Find(id)!.Activity(2).Note.StartsWith(Awaited));
         await lender.AddAsync();
         await lender.UntilAsync(queries => queries.Find(id)!.Activity(2).State == ActivityState.Completed);
@@ -79,6 +80,7 @@ public sealed class WorkerOutageTests
 
         await path.CutAsync();
         await lender.UntilAsync(queries => queries.Find(id)!.Count(ActivityState.Queued) == 2);
+        await lender.UntilListedAsync(list => list.Workers is [{ Attempts: 2 } one] && one.Note.Contains("beyond"));
         File.WriteAllText(lender.PathOf("ended.gate"), "");
         await LendingAgent.UntilAsync(() => !Runs(lender, "ended"));
         path.Mend();

@@ -33,6 +33,7 @@ public static class LeaseCommand
         ["busy, no broker"] = (70, (at, agent) => new BrokerFaults.BrokerCut(at, 190 * Second, agent), null),
         ["busy, crash"] = (20, (at, agent) => new AgentFaults.Crash(at, 20 * Second, agent), null),
         ["busy, reboot"] = (20, (at, agent) => new AgentFaults.DiskLoss(at, 20 * Second, agent), 40..50),
+        ["busy, shutdown"] = (20, (at, agent) => new Shutdown(at, Second, agent), 40..50),
         ["busy, taken"] = (70, (at, agent) => new AgentFaults.Pause(at, 220 * Second, agent), 275..285),
         ["byzantine"] = (70, (at, agent) => new LeaseHoarder(at, 150 * Second, agent), 140..160),
     };
@@ -119,6 +120,25 @@ public static class LeaseCommand
 
         internal override void End(SimWorld world) =>
             new AgentFaults.Departure(AtMicros + (40 * Second), 5 * Second, (Agent + 1) % 4).Plan(world);
+    }
+
+    /// <summary>All processes of a host get SIGTERM, and its agent starts again 20 s later.</summary>
+    private sealed record Shutdown(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
+    {
+        internal override void Begin(SimWorld world)
+        {
+            SimProcess process = world.Agents[Agent].Process!;
+            (ActivityId activity, _) = process.Runs.Single();
+            ActivityOutcome ended = new ActivityOutcome.Released(ErrorCode.JobLost, "it got SIGTERM")
+            {
+                Facts = new StatusFacts { Cause = StatusCause.HostShutDown },
+            };
+            process.Post(new AgentInput.Operator(OperatorCommand.Drain));
+            world.Runs.End(process, process.Core.Queries.Find(activity.Campaign)!.OrderOf(activity.Index), ended);
+        }
+
+        internal override void End(SimWorld world) =>
+            new AgentFaults.Departure(world.Clock.Now + 1, 20 * Second, Agent).Plan(world);
     }
 
     /// <summary>An agent that answers no peer, but keeps reporting its attempt and announcing a restart.</summary>

@@ -35,7 +35,8 @@ internal sealed class WorkerRequestHandler(
             Token = runs.First().Place.Grant,
             Attempts = runs.Count(),
             BusyMilliCores = runs.Sum(run => run.MilliCores),
-            Note = runs.Max(run => run.AwaitedUntil) is { } until
+            Note = runs.All(run => run.HasLapsed) ? "unreachable beyond its leases; others may take its work"
+                : runs.Max(run => run.AwaitedUntil) is { } until
                 ? LeaseNote.Of(until.ToUnixTimeMilliseconds() * 1000) : "unreachable",
         });
 

@@ -31,7 +31,7 @@ internal sealed class WorkerExecutor(
             Facts = fault.Facts with
             {
                 Worker = Name,
-                Cause = fault is { Code: ErrorCode.JobLost, Facts.Cause: StatusCause.None }
+                Cause = fault is { Code: ErrorCode.JobLost, Facts.Cause: StatusCause.None or StatusCause.HostShutDown }
                     ? StatusCause.WorkerLost : fault.Facts.Cause,
             },
         };

@@ -45,7 +45,10 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
             TimeSpan ran = runner.Time.GetElapsedTime(start);
             await (runner.Skew?.WaitAsync(result, ran, cancellationToken) ?? Task.CompletedTask);
             return runner.Witness.Count() == signals
-                ? result : throw new SwarmException(ErrorCode.JobLost, "all processes got SIGTERM, as at a shutdown");
+                ? result : throw new SwarmException(ErrorCode.JobLost, "all processes got SIGTERM, as at a shutdown")
+                {
+                    Facts = StatusFacts.Of(StatusCause.HostShutDown),
+                };
         }
         catch (ProgramStoppedException stopped) when (process.Key != HelperKey)
         {

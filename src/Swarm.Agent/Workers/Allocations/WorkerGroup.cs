@@ -92,7 +92,7 @@ internal sealed class WorkerGroup(
         try
         {
             await ListAsync(cancellationToken);
-            HashSet<string> awaited = [.. pool.Runs.GetAbsent().Select(run => run.Place.Grant)];
+            HashSet<string> awaited = [.. pool.Runs.GetAwaited().Select(run => run.Place.Grant)];
             foreach (Allocation one in Allocations.Where(one => one.Work.IsCompleted))
             {
                 one.IsAwaited = awaited.Contains(one.Name);

@@ -29,5 +29,9 @@ internal sealed record WorkerGrant(string Key, string Group, string Owner, DateT
     /// <summary>Whether its allocation has other settings than its group has now.</summary>
     internal bool IsOutdatedBy(WorkerGroupOptions group) => group.IsRemoved || (Terms ?? group.Terms) != group.Terms;
 
+    /// <summary>Whether its workers are trusted as those of another token, such as the one that it replaces.</summary>
+    internal bool SpeaksFor(WorkerGrant? other) => other is not null && (other.Key == Key
+        || (!IsAllocation && !other.IsAllocation && (other.Group, other.Owner) == (Group, Owner)));
+
     internal static string IdOf(string key) => $"w{key[..12]}";
 }

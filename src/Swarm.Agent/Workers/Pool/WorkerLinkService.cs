@@ -135,7 +135,8 @@ internal sealed class WorkerLinkService(
         WorkerGroupOptions group = await RequireGroupAsync(grant, hello, closed);
         WorkerRun[] awaited = Array.FindAll(
             pool.Runs.GetAbsent(),
-            run => run.Place.Grant == grant.Id && HostOf(run.Place.Process).SequenceEqual(HostOf(hello.Process)));
+            run => grant.SpeaksFor(grants.Find(run.Place.Grant))
+                && HostOf(run.Place.Process).SequenceEqual(HostOf(hello.Process)));
         Welcome welcome = WelcomeTo(grant, group);
         welcome.Awaited.AddRange(awaited.Select(run => run.Place.Process).Distinct());
         await pipe.TrySendAsync(new ToWorker { Welcome = welcome });

@@ -269,7 +269,7 @@ internal sealed class WorkerPool(
             Array.ForEach([.. retired.Where(one => one.Attempts == 0)], one => one.Dismiss(one.Retirement!));
         }
 
-        HashSet<string> awaited = [.. Runs.GetAbsent().Select(run => run.Place.Grant)];
+        HashSet<string> awaited = [.. Runs.GetAwaited().Select(run => run.Place.Grant)];
         bool IsPermanent(WorkerSession one) => Uses.GetValueOrDefault(one.Grant.Id) is { IsPermanent: true };
         foreach (IGrouping<string, WorkerSession> kept in Sessions.Where(IsPermanent).GroupBy(one => one.Grant.Id))
         {

@@ -12,12 +12,15 @@ internal sealed class WorkerRuns(Func<string, WorkerSession?> sessionOf)
     private readonly Dictionary<string, List<WorkerRun>> _runs = [];
     private readonly Lock _gate = new();
 
-    /// <summary>The runs whose worker is not connected, and is still awaited.</summary>
+    /// <summary>The runs whose worker is not connected, and whose lease keeps its allocation.</summary>
+    internal IEnumerable<WorkerRun> GetAwaited() => GetAbsent().Where(run => !run.HasLapsed);
+
+    /// <summary>The runs whose worker is not connected.</summary>
     internal WorkerRun[] GetAbsent()
     {
         lock (_gate)
         {
-            return [.. _runs.Values.SelectMany(runs => runs).Where(run => !run.IsConnected && !run.HasLapsed)];
+            return [.. _runs.Values.SelectMany(runs => runs).Where(run => !run.IsConnected)];
         }
     }
 

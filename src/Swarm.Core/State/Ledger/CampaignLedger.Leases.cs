@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
-using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Ledger;
 

@@ -801,8 +801,13 @@ internal sealed partial class CampaignLedger
         }
 
         // This applies to a missing input too: other agents must try next, so that several can confirm that it is
-        // missing.
-        campaign.MarkFailedAt(index, holder);
+        // missing. An agent that stops bids for nothing until it is back, and is then as good as any.
+        bool hasStopped = released.Code == ErrorCode.Draining || released.Facts.Cause == StatusCause.HostShutDown;
+        if (!hasStopped || _protocol < ProtocolVersion.BlamelessStops || holder.IsSite)
+        {
+            campaign.MarkFailedAt(index, holder);
+        }
+
         if (!TryNextAttempt(campaign, index, ChangeReason.Of(released), applied))
         {
             return;
