@@ -17,7 +17,8 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
             using static Swarm.Sdk.StepFile;
             var c = new Swarm.Sdk.Campaign("values");
             var seen = c.Step("seen").Bash($"until [ -e {{swarm.Home.File("seen")}} ]; do sleep 0.1; done").On("a");
-            var here = c.Step("here").After(seen).Call(() => 6).On("a");
+            var here = c.Step("here").Call(() => 6).On("a");
+            here.Activity.After(seen);
             var small = c.Step("small").Call(x => x * 7, here).On("b");
             var large = c.Step("large").Map(Enumerable.Range(0, 24), Large);
             var gate = c.Step("gate").Bash($"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.1; done").On("a");
