@@ -22,7 +22,7 @@ internal static class TokenCommand
         Option<string?> owner = new("--owner") { Description = "Give them only this user's work", HelpName = "USER" };
         Option<TimeSpan> valid = CaOptions.Span("--valid", "How long it admits workers", TimeSpan.FromDays(30));
         Option<string?> file =
-            new("--to") { Description = "Write it to a private file, which is new or holds a token", HelpName = "FILE" };
+            new("--to") { Description = "Write it to a private file that is new or holds a token", HelpName = "FILE" };
         return binder.Bind(
             new Command("token", "Make a token with which any number of workers connect") { group, owner, valid, file },
             parsed => new Options(

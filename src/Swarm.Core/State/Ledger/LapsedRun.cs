@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-/// <summary>A run whose attempt was closed in the absence of its agent or worker, and which may still be going on there.</summary>
+/// <summary>A run whose attempt was closed while its agent or worker was away, and which may still go on.</summary>
 /// <param name="Run">The attempt that has started it.</param>
 /// <param name="Holder">The process that last held it.</param>
 /// <param name="Change">The number of the change that made its activity ready again.</param>
