@@ -143,7 +143,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             ExpectedTime = TimeSpan.FromMilliseconds(100 + rng.Below(2000)),
             TimeLimit = TimeSpan.FromSeconds(5),
         };
-        ActivitySpec copy = new() { Name = "copy", Plugin = "noop", Placement = Placement.Parse("absent") };
+        ActivitySpec copy = work with { Name = "copy", Placement = Placement.Parse("absent") };
         ActivitySpec[] steps = trigger.Terms.ExemptsWaiting && trigger.Fired % 3 != 2 ? [work, copy] : [work];
         _copying.AddRange(steps.Length > 1 ? [firing.Campaign] : []);
         CampaignGraph template = CampaignGraph.Create(CampaignId.Parse("template"), "template", steps, []);
