@@ -30,6 +30,9 @@ internal sealed class AgentEndpoints(
     AgentOptions options, IServiceProvider provider, TimeProvider time, ILogger<AgentEndpoints> logger)
     : IConfigureOptions<KestrelServerOptions>, IStartupFilter
 {
+    /// <summary>The most calls on one connection. The server tracks twice as many, with those just ended.</summary>
+    internal const int MaxStreams = 1024;
+
     // The server returns credit when half of a window is used, so this allows at least 80 MiB/s at 100 ms.
     private const int StreamWindowBytes = 16 << 20;
 
@@ -41,7 +44,7 @@ internal sealed class AgentEndpoints(
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
-        kestrel.Limits.Http2.MaxStreamsPerConnection = 1024;
+        kestrel.Limits.Http2.MaxStreamsPerConnection = MaxStreams;
         kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindowBytes;
         kestrel.ConfigureEndpointDefaults(listen => listen.Protocols = HttpProtocols.Http2);

@@ -123,6 +123,8 @@ internal sealed class PeerNode : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(
+            kestrel => kestrel.Limits.Http2.MaxStreamsPerConnection = Agent.Hosting.AgentEndpoints.MaxStreams);
+        builder.WebHost.ConfigureKestrel(
             kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => TlsMiddleware.Secure(
             listen,
             () => identity.Credentials,
