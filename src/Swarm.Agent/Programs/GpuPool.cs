@@ -7,6 +7,8 @@ internal sealed class GpuPool
 {
     private const string Cuda = "CUDA_VISIBLE_DEVICES";
     private const string Rocr = "ROCR_VISIBLE_DEVICES";
+    private const string Hip = "HIP_VISIBLE_DEVICES";
+    private const string CudaOrder = "CUDA_DEVICE_ORDER";
     private const string Intel = "ZE_AFFINITY_MASK";
     private const string IntelHierarchy = "ZE_FLAT_DEVICE_HIERARCHY";
 
@@ -17,6 +19,7 @@ internal sealed class GpuPool
     private readonly string[]? _rocr;
     private readonly string[]? _intel;
     private readonly string? _hierarchy;
+    private readonly string? _order;
     private readonly bool _mayBeIntel;
     private readonly bool _isAmd;
     private TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -34,15 +37,16 @@ internal sealed class GpuPool
         _rocr = variable(Rocr)?.Split(',', Trimmed);
         _intel = variable(Intel)?.Split(',', Trimmed) is [_, ..] mask ? mask : null;
         _hierarchy = variable(IntelHierarchy);
+        _order = variable(CudaOrder);
         _mayBeIntel = !exists(GpuDevices.Nvidia) && !exists(GpuDevices.Amd);
-        _isAmd = !exists(GpuDevices.Nvidia) && (exists(GpuDevices.Amd) || (_rocr is not null && _cuda is null));
+        _isAmd = (_rocr is not null && _cuda is null) || (exists(GpuDevices.Amd) && !exists(GpuDevices.Nvidia));
     }
 
     /// <summary>The variables that list the visible devices.</summary>
     internal static IReadOnlyList<string> Variables { get; } = [Cuda, Rocr, Intel];
 
     /// <summary>The variables that a pool reads.</summary>
-    internal static IEnumerable<string> Settings => [.. Variables, IntelHierarchy];
+    internal static IEnumerable<string> Settings => [.. Variables, IntelHierarchy, CudaOrder];
 
     /// <summary>The pool of this process.</summary>
     internal static GpuPool OfHost(int count) => new(count, Environment.GetEnvironmentVariable, File.Exists);
@@ -105,12 +109,25 @@ internal sealed class GpuPool
             yield break;
         }
 
-        yield return new(Rocr, Names(slots, _rocr ?? _cuda));
+        // Ray and verl refuse the ROCR variable beside CUDA's, or without HIP's, which counts in what ROCR leaves.
+        if (_isAmd)
+        {
+            string devices = Names(slots, _rocr ?? _cuda);
+            int count = devices.Split(',', StringSplitOptions.RemoveEmptyEntries).Length;
+            yield return new(Rocr, devices);
+            yield return new(Hip, string.Join(',', Enumerable.Range(0, count)));
+        }
 
         // ROCm applies the CUDA variable to what the ROCR variable leaves, so both together would hide the device.
         if (!_isAmd || slots.Count == 0)
         {
             yield return new(Cuda, Names(slots, _cuda ?? _rocr));
+        }
+
+        // CUDA's numbers depend on it.
+        if (_order is not null)
+        {
+            yield return new(CudaOrder, _order);
         }
 
         // Intel's mask has no value for no device. The hierarchy decides whether its numbers are cards or tiles.

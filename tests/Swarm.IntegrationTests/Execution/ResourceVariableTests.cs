@@ -58,6 +58,16 @@ public sealed class ResourceVariableTests : IAsyncLifetime
         Assert.Equal("unset", await ValueAsync(site, Cuda, new Resources(Gpus: 1)));
     }
 
+    [Theory]
+    [InlineData(GpuDevices.Nvidia, "CUDA_VISIBLE_DEVICES=1,3 CUDA_DEVICE_ORDER=PCI_BUS_ID")]
+    [InlineData(GpuDevices.Amd, "ROCR_VISIBLE_DEVICES=1,3 HIP_VISIBLE_DEVICES=0,1 CUDA_DEVICE_ORDER=PCI_BUS_ID")]
+    public void A_host_sets_only_the_device_variables_of_its_vendor_and_keeps_their_order(string driver, string set)
+    {
+        GpuPool pool = new(4, name => name == "CUDA_DEVICE_ORDER" ? "PCI_BUS_ID" : null, path => path == driver);
+
+        Assert.Equal(set, string.Join(' ', pool.VariablesOf([1, 3]).Select(one => $"{one.Key}={one.Value}")));
+    }
+
     [Fact]
     public async Task Threads_and_memory_follow_the_declared_needs_unless_the_activity_sets_them()
     {

@@ -45,7 +45,7 @@ public sealed class ServiceEnvironmentTests
         [
             "SYSTEMD_EXEC_PID", "LANG", "LC_ALL", "BASH_ENV", "BASH_FUNC_", "R_LIBS_USER", "PYTHONNOUSERSITE",
             "GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "MALLOC_TRACE", "NLSPATH", "OLDPWD", "SHLVL", "LOADEDMODULES",
-            "CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "UTC0",
+            "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "UTC0",
         ];
         AgentVariables saved = new(new AgentOptions());
 
