@@ -1,6 +1,7 @@
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Pilots;
 
@@ -40,9 +41,15 @@ internal static class BatchOrders
         };
 
     /// <summary>Writes a job's script, for its owner alone.</summary>
+    /// <remarks>
+    /// The script writes its log itself, because PBS and LSF deliver a job's output only at its end. The comments stay
+    /// first: directives after a command are ignored.
+    /// </remarks>
     internal static void WriteScript(string path, string text)
     {
-        DurableFile.Replace(path, text);
+        int header = text.Split('\n').SkipLast(1).TakeWhile(line => line.StartsWith('#')).Sum(line => line.Length + 1);
+        string log = JobScript.Quote(Path.ChangeExtension(path, ".log"));
+        DurableFile.Replace(path, text.Insert(header, $"command exec >>{log} 2>&1\n"));
 
         // LSF executes the file itself, where other systems copy it.
         FileCalls.SetMode(path, FileStat.PrivateFolder);

@@ -58,7 +58,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
         // An unreachable controller may be back when an activity arrives, but broken commands stay broken.
         ProcessResult version = await Queue.RunAsync(system.VersionCommand, cancellationToken, s_reportTimeout);
-        string found = version.OutputTail.Split('\n')[0].Trim();
+        string found = system.ReadVersion(version.OutputTail);
         if (system.OffersCommand is not { } command || version.ExitCode != 0)
         {
             return Report(version, found, []);
@@ -205,6 +205,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         WorkingDirectory = context.WorkingDirectory,
         SystemLogPath = script.SystemLogPath,
         Needs = order.Needs,
+        HasLauncher = context.Spec.Options.ContainsKey("launcher"),
+        Grace = context.Spec.Checkpoint is { } policy ? policy.Grace ?? JobSignals.DefaultGrace : null,
     };
 
     private PluginOutcome Refused(string why) =>

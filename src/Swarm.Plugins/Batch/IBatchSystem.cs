@@ -27,6 +27,9 @@ internal interface IBatchSystem
     /// <summary>The maximum array size. An array that the site rejects as too large is split.</summary>
     int MaxElements => 1000;
 
+    /// <summary>The version, from what <see cref="VersionCommand"/> printed.</summary>
+    string ReadVersion(string output) => output.Split('\n')[0].Trim();
+
     /// <summary>The limit on arrays that a refusal names.</summary>
     ArrayLimit LimitIn(string error) => ArrayLimit.None;
 

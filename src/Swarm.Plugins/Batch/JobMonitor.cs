@@ -15,7 +15,7 @@ internal sealed class JobMonitor(
     string id,
     JobSuspensions suspensions)
 {
-    private const int SignalBase = 128;
+    private const int SignalBase = JobSignals.ExitCodeBase;
     private const int MaxTailBytes = 4096;
 
     // A job must be missing or unsatisfiable in this many consecutive listings before it is given up.
@@ -153,12 +153,12 @@ internal sealed class JobMonitor(
         }
 
         part.Strikes = (part.Status is null ? isNew : IsUnsatisfiable(part.Status, listing)) ? part.Strikes + 1 : 0;
-        return part.Strikes < Strikes ? (false, null)
-            : (true, part.Status is null ? null : new PluginOutcome(
-                ErrorCode.PluginRefused,
-                $"{system.Title} will never run it ({part.Status.Note}){RemedyOf(part.Status)}; "
-                + $"see 'swarm plugin check {system.Name}'"));
+        return part.Strikes < Strikes ? (false, null) : (true, part.Status is null ? null : RefusalOf(part.Status));
     }
+
+    private PluginOutcome RefusalOf(JobStatus status) => new(
+        ErrorCode.PluginRefused,
+        $"{system.Title} will never run it ({status.Note}){RemedyOf(status)}; see 'swarm plugin check {system.Name}'");
 
     private static string RemedyOf(JobStatus? status) => status is { Remedy.Length: > 0 } ? $": {status.Remedy}" : "";
 
@@ -208,6 +208,16 @@ internal sealed class JobMonitor(
         if (status.State == JobState.Canceled)
         {
             return new PluginOutcome(ErrorCode.Canceled, $"{job} was canceled outside Swarm");
+        }
+
+        if (status.Code == ErrorCode.PluginRefused)
+        {
+            return RefusalOf(status);
+        }
+
+        if (status.MayBeWarned && exit is null && context.Spec.Checkpoint is not null)
+        {
+            status = status with { Code = ErrorCode.TimedOut };
         }
 
         bool isOwn = status.Code is ErrorCode.None or ErrorCode.ExitCode or ErrorCode.Signal;

@@ -16,6 +16,15 @@ internal sealed record JobSpec
     /// <summary>The requirements of the job, or of each element.</summary>
     internal required JobRequirements Needs { get; init; }
 
+    /// <summary>Whether the script has a launcher, which needs an allocation to start its tasks in.</summary>
+    internal bool HasLauncher { get; init; }
+
+    /// <summary>The time that the program needs to save its checkpoint; null if it has none.</summary>
+    internal TimeSpan? Grace { get; init; }
+
+    /// <summary>Whether the script itself writes to <see cref="SystemLogPath"/>, which must not be replaced.</summary>
+    internal bool WritesOwnLog { get; init; }
+
     /// <summary>The number of array elements, indexed from 0; 0 for a single job.</summary>
     internal int Elements { get; init; }
 

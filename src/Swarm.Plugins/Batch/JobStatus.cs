@@ -29,11 +29,14 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     /// <summary>Whether the pending reason means that the job can never start.</summary>
     internal bool IsUnsatisfiable { get; init; }
 
-    /// <summary>Its queues, if only their limits can tell whether it will ever start; otherwise empty.</summary>
+    /// <summary>Its queues, if only their limits or its request can tell whether it will start; else empty.</summary>
     internal string DoubtfulQueues { get; init; } = "";
 
     /// <summary>Whether it has started, and its processes are stopped until it is resumed.</summary>
     internal bool IsSuspended { get; init; }
+
+    /// <summary>Whether it may have been stopped by Swarm's own warning before its walltime.</summary>
+    internal bool MayBeWarned { get; init; }
 
     /// <summary>Whether it has failed but stays in the queue until it is canceled.</summary>
     internal bool NeedsCancel { get; init; }

@@ -15,6 +15,15 @@ internal static class ScriptedBatch
 
         """;
 
+    // Flux accepts a constraint that no node has, and then fails the job.
+    private const string FluxSubmit = """
+        signal=$(after --signal=); signal=${signal:-ALRM}; echo ${signal%@*} > signal.$n
+        [ -z "$(after --requires=)" ] || echo alloc > code.job.$n.
+        cc=$(after --cc=); [ "$cc" != 0-0 ] || exit 1
+        [ "$cc" ] || { add '' "$(after --job-name=)"; echo ƒ${n}x; exit; }
+        for i in $(seq 0 ${cc#0-}); do add $i "$(after --job-name= | sed "s/{cc}/$i/")"; echo ƒ${n}x$i; done
+        """;
+
     private const string List = """
         #!/bin/sh
         cd "$(dirname "$0")"; echo x >> listings
@@ -77,17 +86,30 @@ internal static class ScriptedBatch
         ["qdel"] = "#!/bin/sh",
         ["flux"] = """
             #!/bin/sh
+            [ $1 != --version ] || exec printf 'commands:    \t\t0.88.0\nlibflux-core:\t\t0.88.0\n'
             exec "$(dirname "$0")/flux-$1" "$@"
             """,
-        ["flux-batch"] = Submit + """add '' "$(after --job-name=)"; echo ƒ${n}x""",
-        ["flux-submit"] = Submit + """
-            cc=$(after --cc=); [ $cc != 0-0 ] || exit 1
-            for i in $(seq 0 ${cc#0-}); do add $i "$(after --job-name= | sed "s/{cc}/$i/")"; echo ƒ${n}x$i; done
-            """,
+        ["flux-batch"] = Submit + FluxSubmit,
+        ["flux-submit"] = Submit + FluxSubmit,
+
+        // A job that has made the file 'due' reaches its walltime: it gets the requested warning, or else SIGALRM.
         ["flux-jobs"] = List + """
-            say() { echo "ƒ${n}x$i|$1|$2|$3||h|$name"; }
+            say() { echo "ƒ${n}x$i|$1|$2|$3|$4|h|$name"; }
             waiting() { say SCHED; }; running() { say RUN; }
-            ended() { [ $1 = 0 ] && say INACTIVE COMPLETED 0 || say INACTIVE FAILED $(($1 * 256)); }
+            ended() {
+              case $1 in
+                0) say INACTIVE COMPLETED 0 ;;
+                alloc) say INACTIVE FAILED '' alloc ;;
+                142) say INACTIVE TIMEOUT 36352 timeout ;;
+                *) say INACTIVE FAILED $(($1 * 256)) ;;
+              esac
+            }
+            env() {
+              setsid env "$@" & task=$!
+              until [ -e due ] || ! grep -qs '^State:.[^Z]' /proc/$task/status; do sleep 0.05; done
+              rm due 2>/dev/null && kill -s $(cat signal.$n) -- -$task
+              wait $task
+            }
             each FLUX_JOB_CC
             """,
         ["flux-cancel"] = "#!/bin/sh",

@@ -171,6 +171,27 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_job_that_Flux_cannot_place_is_refused()
+    {
+        ActivitySpec job = Orders.Spec("flux", ["true"], null, ("constraint", "unknown"));
+
+        Assert.Equal(ErrorCode.PluginRefused, (await _net.Add("alpha").Fail(Orders.Single(job))).Code);
+    }
+
+    [Fact]
+    public async Task A_job_saves_its_checkpoint_before_the_walltime_of_Flux()
+    {
+        string line = $"trap 'sleep 1 && echo 1 > state; exit 0' TERM; sleep 60 & : > {_tools.Below("due")}; wait";
+        TestSite site = _net.Add("alpha");
+
+        ActivityOutcome.Failed failed =
+            await site.Fail(Orders.Single(Job("flux", line) with { Checkpoint = new CheckpointPolicy(["state"]) }));
+
+        Assert.Equal(ErrorCode.TimedOut, failed.Code);
+        Assert.NotNull(site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint);
+    }
+
+    [Fact]
     public async Task A_job_that_failed_without_an_exit_code_is_lost()
     {
         const string KillScript = """

@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Flux;
 
-/// <summary>Flux, as its manual pages and source describe it; tested only against a fake.</summary>
+/// <summary>Flux, as flux-core 0.88.0 behaves; the tests use a fake.</summary>
 /// <remarks>
 /// Flux has no arrays, but can submit many copies of a job at once. They are named <c>NAME+PART[PLACE]</c>, and
 /// <c>NAME+PART</c> serves as the id of the whole set.
@@ -12,6 +12,21 @@ namespace Swarm.Plugins.Batch.Flux;
 internal sealed partial class FluxSystem : IBatchSystem
 {
     private const int Columns = 7;
+
+    // The wait status of a job script that SIGTERM has stopped.
+    private const int Terminated = (JobSignals.ExitCodeBase + 15) << 8;
+
+    // 'flux batch' follows SIGTERM with SIGHUP after a second, which would end the grace period. It ends the job after
+    // five, and programs that ignore SIGHUP would outlive that.
+    private const string OutlastHangUp = """
+        swarm_heed=${swarm_heed:+$swarm_heed --ignore-signal=HUP}
+        swarm_on_stop() {
+          [ $1 = 1 ] || return
+          for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do swarm_find; [ "$swarm_found" ] || return; swarm_pause; done
+          kill -9 $swarm_found
+        }
+
+        """;
 
     /// <inheritdoc/>
     public string Name => "flux";
@@ -31,6 +46,13 @@ internal sealed partial class FluxSystem : IBatchSystem
     /// <inheritdoc/>
     public string ElementIndex => "$FLUX_JOB_CC";
 
+    /// <summary>The first line is <c>commands:</c>, then tabs and the version.</summary>
+    public string ReadVersion(string output) => output.Split('\n')[0].Split(':')[^1].Trim();
+
+    /// <inheritdoc/>
+    public string Prologue(JobRequirements needs, IReadOnlyList<string> launcher) =>
+        NeedsInstance(needs, launcher.Count > 0) ? OutlastHangUp : "";
+
     /// <inheritdoc/>
     public IReadOnlyList<string> Validate(JobRequirements needs) => BatchFlags.Unknown(
         Title, ("qos", needs.Qos), ("licenses", needs.Licenses), ("reservation", needs.Reservation));
@@ -47,12 +69,17 @@ internal sealed partial class FluxSystem : IBatchSystem
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
         JobRequirements needs = job.Needs;
-        string unit = job.Elements == 0 ? "slot" : "task";
+        bool isInstance = job.Elements == 0 && NeedsInstance(needs, job.HasLauncher);
+        string unit = isInstance ? "slot" : "task";
+
+        // The walltime itself sends SIGALRM, which no program expects.
+        double halfSeconds = (needs.WalltimeMinutes ?? int.MaxValue) * 30.0;
+        int warning = job.Grace is { } grace ? (int)Math.Clamp(Math.Ceiling(grace.TotalSeconds), 1, halfSeconds) : 0;
 
         // A range of one is refused.
         string places = job.Elements > 1 ? $"0-{job.Elements - 1}" : "0";
         string[] kind = job.Elements == 0
-            ? ["batch", $"--job-name={job.Name}"]
+            ? [isInstance ? "batch" : "submit", $"--job-name={job.Name}"]
             : ["submit", $"--cc={places}", $"--job-name={ArrayOf(job)}[{{cc}}]"];
         return
         [
@@ -62,6 +89,7 @@ internal sealed partial class FluxSystem : IBatchSystem
             .. BatchFlags.Of(
                 ($"--gpus-per-{unit}={{0}}", (needs.GpusPerNode + needs.TasksPerNode - 1) / needs.TasksPerNode),
                 ("--time-limit={0}m", needs.WalltimeMinutes),
+                ("--signal=TERM@{0}s", warning),
                 ("--queue={0}", needs.Queue),
                 ("--setattr=bank={0}", needs.Account),
                 ("--requires={0}", needs.Constraint)),
@@ -104,6 +132,11 @@ internal sealed partial class FluxSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> ReadOffers(string output) => [];
 
+    // 'flux submit' gives the longer grace period, but would run the script once for each task, and a launcher in it
+    // would submit another job.
+    private static bool NeedsInstance(JobRequirements needs, bool hasLauncher) =>
+        hasLauncher || needs.Nodes * needs.TasksPerNode > 1;
+
     private static string ArrayOf(JobSpec job) => $"{job.Name}+{job.Part}";
 
     // Which of the two letters is printed depends on the locale; both are understood.
@@ -142,9 +175,17 @@ internal sealed partial class FluxSystem : IBatchSystem
         "COMPLETED" => job with { State = JobState.Completed },
         "CANCELED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled },
         "TIMEOUT" => job with { State = JobState.Failed, Code = ErrorCode.TimedOut },
+
+        // Flux accepts any request, and fails the job if no resources can satisfy it.
+        "FAILED" when job.Note == "alloc" => job with
+        {
+            State = JobState.Failed,
+            Code = ErrorCode.PluginRefused,
+            Remedy = "no node has its cores, GPUs or constraint; request less, or change the option constraint",
+        },
         "FAILED" => int.TryParse(waitStatus, NumberStyles.None, CultureInfo.InvariantCulture, out int status)
             && !IsNodeFailure(job.Note, status)
-            ? (job with { State = JobState.Failed }).EndedWith(status)
+            ? (job with { State = JobState.Failed, MayBeWarned = status == Terminated }).EndedWith(status)
             : job with { State = JobState.Failed, Code = ErrorCode.JobLost },
         _ => job,
     };

@@ -22,6 +22,9 @@ internal sealed partial class PbsSystem : IBatchSystem
         "Communication failure", "End of File", "timed out",
     ];
 
+    // PBS keeps a job that fits no node in its queue, and holds one whose start has failed 21 times.
+    private static readonly string[] s_unsatisfiable = ["Can Never Run", "too many failed attempts to run"];
+
     /// <inheritdoc/>
     public string Name => "pbs";
 
@@ -64,10 +67,12 @@ internal sealed partial class PbsSystem : IBatchSystem
 
         // An array needs at least two elements and must be rerunnable; the script prevents an actual rerun.
         string[] kind = job.Elements > 1 ? ["-r", "y", "-J", $"0-{job.Elements - 1}{job.Throttle}"] : ["-r", "n"];
+
+        // PBS delivers the output when the job has ended, in place of the file.
+        string log = job.WritesOwnLog ? "/dev/null" : job.SystemLogPath + job.LogSuffix("^array_index^");
         return
         [
-            "qsub", .. kind, "-N", job.Name, "-j", "oe", "-o", job.SystemLogPath + job.LogSuffix("^array_index^"),
-            "-l", chunk,
+            "qsub", .. kind, "-N", job.Name, "-j", "oe", "-o", log, "-l", chunk,
             .. BatchFlags.Of(("-l walltime={0}", walltime), ("-q {0}", needs.Queue), ("-A {0}", needs.Account)),
             .. BatchFlags.Of(("-l place={0}", place)),
             .. needs.Flags,
@@ -133,7 +138,11 @@ internal sealed partial class PbsSystem : IBatchSystem
         };
         return Text(job, "job_state") switch
         {
-            "Q" or "W" or "T" or "H" or "M" => status with { State = JobState.Queued },
+            "Q" or "W" or "T" or "H" or "M" => status with
+            {
+                State = JobState.Queued,
+                IsUnsatisfiable = BatchText.ContainsAny(status.Note, s_unsatisfiable),
+            },
             "F" or "X" or "C" => WithExitStatus(status with { State = JobState.Failed }, job),
             var state => status with { Note = Text(job, "exec_host"), IsSuspended = state is "S" or "U" },
         };

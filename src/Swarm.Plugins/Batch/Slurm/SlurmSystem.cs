@@ -7,6 +7,7 @@ namespace Swarm.Plugins.Batch.Slurm;
 internal sealed class SlurmSystem : IBatchSystem
 {
     private const int Columns = 7;
+    private const string InvalidAccount = "InvalidAccount";
     private const string Elsewhere = "another cluster of the federation";
 
     private static readonly string[] s_transient =
@@ -21,8 +22,8 @@ internal sealed class SlurmSystem : IBatchSystem
     // QOSMaxCpuPerJobLimit; per-user and per-account limits are temporary.
     private static readonly string[] s_unsatisfiable =
     [
-        "PartitionConfig", "PartitionTimeLimit", "BadConstraints", "DependencyNeverSatisfied", "InvalidAccount",
-        "InvalidQOS", "AccountNotAllowed", "QOSNotAllowed", "PerJob", "PerNode", "QOSMin", "MaxMemPerLimit",
+        "PartitionConfig", "PartitionTimeLimit", "BadConstraints", "DependencyNeverSatisfied", "InvalidQOS",
+        "AccountNotAllowed", "QOSNotAllowed", "PerJob", "PerNode", "QOSMin", "MaxMemPerLimit",
     ];
 
     /// <inheritdoc/>
@@ -144,7 +145,8 @@ internal sealed class SlurmSystem : IBatchSystem
 
     /// <inheritdoc/>
     public bool FitsNoQueue(JobStatus job, JobRequirements needs, string offers) =>
-        PartitionLimits.ExcludeAll(job, needs, OffersIn(offers));
+        job.Note == InvalidAccount ? needs.Account.Length > 0
+        : PartitionLimits.ExcludeAll(job, needs, OffersIn(offers));
 
     private static IEnumerable<string[]> OffersIn(string output) =>
         output.Split('\n').Select(line => line.Split('|')).Where(cells => cells.Length is 8 or 9);
@@ -190,8 +192,14 @@ internal sealed class SlurmSystem : IBatchSystem
             };
         }
 
+        // Without accounting, 23.11 also gives this reason to valid jobs, until its backfill scheduler starts them.
+        if (status is { State: JobState.Queued, Note: InvalidAccount })
+        {
+            return status with { DoubtfulQueues = cells[5] };
+        }
+
         // Slurm keeps one reason for all partitions of a job, which may be that of one where it need not run.
-        return status is { IsUnsatisfiable: true, Note: not ("DependencyNeverSatisfied" or "InvalidAccount") }
+        return status is { IsUnsatisfiable: true, Note: not "DependencyNeverSatisfied" }
             && cells[5].Contains(',') ? status with { IsUnsatisfiable = false, DoubtfulQueues = cells[5] } : status;
     }
 

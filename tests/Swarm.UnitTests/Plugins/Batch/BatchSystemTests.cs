@@ -135,7 +135,7 @@ public sealed class BatchSystemTests
     [InlineData("ƒ2oMwWJ|RUN||||n[0-1]|a", "Active", "None", 0, "n[0-1]")]
     [InlineData("ƒ2oMwWJ|INACTIVE|COMPLETED|0||n0|a", "Completed", "None", 0, "")]
     [InlineData("ƒ2oMwWJ|INACTIVE|FAILED|1792||n0|a", "Failed", "ExitCode", 7, "")]
-    [InlineData("ƒ2oMwWJ|INACTIVE|FAILED||alloc||a", "Failed", "JobLost", 0, "alloc")]
+    [InlineData("ƒ2oMwWJ|INACTIVE|FAILED||alloc||a", "Failed", "PluginRefused", 0, "alloc")]
     [InlineData("ƒ2oMwWJ|INACTIVE|TIMEOUT|36608|timeout|n0|a", "Failed", "TimedOut", 0, "timeout")]
     [InlineData("ƒ2oMwWJ|INACTIVE|CANCELED||cancel||a", "Canceled", "Canceled", 0, "cancel")]
     public void Flux(string line, string state, string code, int exit, string note) =>
@@ -180,6 +180,57 @@ public sealed class BatchSystemTests
             + "--gpus-per-slot=1 --time-limit=91m --queue=main --setattr=bank=lab --exclusive --mine /r/job/script",
             string.Join(' ', new FluxSystem().SubmitCommand(s_job)));
     }
+
+    [Theory]
+    [InlineData(false, null, 60, "submit", null)]
+    [InlineData(false, 20, 60, "submit", "--signal=TERM@20s")]
+    [InlineData(false, 600, 1, "submit", "--signal=TERM@30s")]
+    [InlineData(true, 20, 60, "batch", "--signal=TERM@20s")]
+    public void Flux_submits_one_task_directly_and_warns_a_job_with_a_checkpoint(
+        bool hasLauncher, int? graceSeconds, int minutes, string command, string? warning)
+    {
+        IReadOnlyList<string> words = new FluxSystem().SubmitCommand(s_job with
+        {
+            Needs = new JobRequirements { Walltime = TimeSpan.FromMinutes(minutes) },
+            HasLauncher = hasLauncher,
+            Grace = graceSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+        });
+
+        Assert.Equal(command, words[1]);
+        Assert.Equal(warning, words.FirstOrDefault(word => word.StartsWith("--signal", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Flux_reports_its_version_alone() =>
+        Assert.Equal("0.88.0", new FluxSystem().ReadVersion("commands:    \t\t0.88.0\nlibflux-core:\t\t0.88.0\n"));
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("lab", true)]
+    public void An_invalid_account_ends_only_a_job_that_names_one(string account, bool isGivenUp)
+    {
+        SlurmSystem slurm = new();
+        JobStatus job = Assert.Single(slurm.ReadList(0, "1|PENDING|InvalidAccount|0||p|a;\n", "")!);
+
+        Assert.Equal((false, "p"), (job.IsUnsatisfiable, job.DoubtfulQueues));
+        Assert.Equal(isGivenUp, slurm.FitsNoQueue(job, new JobRequirements { Account = account }, ""));
+    }
+
+    [Theory]
+    [InlineData("Q", "Can Never Run: Insufficient amount of resource: ncpus (R: 99 A: 8 T: 8)", true)]
+    [InlineData("H", "job held, too many failed attempts to run", true)]
+    [InlineData("Q", "Not Running: Insufficient amount of resource: ncpus (R: 8 A: 0 T: 8)", false)]
+    [InlineData("H", "Job held by user", false)]
+    public void Pbs_recognises_a_job_that_cannot_start(string state, string comment, bool isUnsatisfiable)
+    {
+        string listing = $"Job Id: 7.server\n    job_state = {state}\n    comment = {comment}\n\n";
+
+        Assert.Equal(isUnsatisfiable, Assert.Single(new PbsSystem().ReadList(0, listing, "")!).IsUnsatisfiable);
+    }
+
+    [Fact]
+    public void Pbs_does_not_replace_the_log_that_a_script_writes_itself() =>
+        Assert.DoesNotContain(s_job.SystemLogPath, new PbsSystem().SubmitCommand(s_job with { WritesOwnLog = true }));
 
     [Fact]
     public void Elements_are_one_array()
