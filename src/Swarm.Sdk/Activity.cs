@@ -104,7 +104,7 @@ public sealed partial class Activity
 
     /// <summary>
     /// Saves files of an unfinished attempt and gives them to the next attempt, on any agent. They are saved
-    /// periodically, and after SIGTERM at a time limit, drain or preemption.
+    /// periodically, after SIGTERM at a time limit, drain or preemption, and when the program exits with 85.
     /// </summary>
     /// <param name="paths">Files or folders below the working directory.</param>
     public Activity Checkpoint(params string[] paths)

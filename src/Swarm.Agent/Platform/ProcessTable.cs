@@ -82,7 +82,12 @@ internal static class ProcessTable
     internal static string NameOf(int pid) => ProcFile.Read($"/proc/{pid}/comm")?.TrimEnd() ?? "";
 
     /// <summary>Whether a process that is not reaped yet ended with a signal or an exit code other than 0.</summary>
-    internal static bool HasFailed(int pid) => StatusOf(pid).ElementAtOrDefault(WaitStatusField) is not (null or "0");
+    internal static bool HasFailed(int pid) => WaitStatusOf(pid) != 0;
+
+    /// <summary>The raw wait status of a process that has ended and is not reaped yet; otherwise 0.</summary>
+    internal static int WaitStatusOf(int pid) =>
+        int.TryParse(StatusOf(pid).ElementAtOrDefault(WaitStatusField), CultureInfo.InvariantCulture, out int status)
+            ? status : 0;
 
     /// <summary>A process's open files; none if it has gone or may not be inspected.</summary>
     internal static List<(string Descriptor, string Path, bool IsWritable)> OpenFilesOf(int pid)

@@ -20,20 +20,19 @@ internal sealed class JobScript(string folder)
     internal const int SkippedExitCode = 75;
 
     // The shell measures everything except memory. The usage is written before the exit code, which marks the record as
-    // complete. SIGTERM goes to all of a job's processes, and /usr/bin/time must survive it, or the job would end
-    // before its program. An ignored signal is inherited and no shell can reset it, so env does that.
-    private const string Run = """
-        run() { exec "$@"; }
-        swarm_heed='/usr/bin/env --default-signal=TERM'
-        if [ -x /usr/bin/time ] && $swarm_heed >/dev/null 2>&1; then
-          run() { trap '' TERM; exec /usr/bin/time -a -o "$swarm_ended" -f 'peak: %M' $swarm_heed "$@"; }
+    // complete. /usr/bin/time must survive the job's signals, or it would report nothing.
+    private const string Run = $$"""
+        run() { swarm_exec "$@"; }
+        if [ -x /usr/bin/time ] && [ "$swarm_heed" ]; then
+          run() { {{JobSignals.Ignore}}; exec /usr/bin/time -a -o "$swarm_ended" -f 'peak: %M' $swarm_heed "$@"; }
         fi
 
         """;
 
-    // The usage is taken before the shell waits for the suspension log's loop, which would add to it.
+    // A stopped program gets no record, because even its exit code 0 says nothing about its work. The usage is taken
+    // before the shell waits for the suspension log's loop, which would add to it.
     private const string RecordExit = $$"""
-        [ "$swarm_asked" ] && { {{SuspensionLog.Stop}}; exit $code; }
+        [ "$swarm_asked" ] && { {{SuspensionLog.Stop}}; exit $((128 + swarm_asked)); }
         {
           times
           while read -r figure; do echo "$figure"; done </proc/$$/io
@@ -184,7 +183,7 @@ internal sealed class JobScript(string folder)
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
-        script.Append(SuspensionLog.Start).Append(Prologue);
+        script.Append(SuspensionLog.Start).Append(JobSignals.Functions).Append(Prologue);
 
         // The node's profile may have set these, which override the activity's LANG.
         script.Append("unset LANGUAGE LC_ALL LC_COLLATE LC_CTYPE LC_MESSAGES LC_MONETARY LC_NUMERIC LC_TIME ");
@@ -199,17 +198,25 @@ internal sealed class JobScript(string folder)
         script.Append(
             CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {SkippedExitCode}\n");
 
-        // On SIGTERM the script waits for its programs, and writes no exit record because they did not exit by
-        // themselves.
-        script.Append(Run).Append("swarm_asked=; trap 'swarm_asked=yes' TERM\n");
+        script.Append(Run).Append(JobSignals.FindByVariable);
         string wait = JobWriters.Wait(context, logs.Error);
         script.Append(wait.Length > 0 ? JobWriters.Mark : "");
-        script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context, logs)}\ncode=$?\n");
+        script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context, logs)} &\n");
+        script.Append("swarm_supervise $!\ncode=$swarm_code\n").Append(BlameWarning(logs.Error));
         script.Append(wait).Append(RecordExit);
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path, script.ToString());
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
+
+    // A program that fails after a warning counts as ended by it, so that its checkpoint is saved.
+    private static string BlameWarning(string errorLog) => $"""
+        if [ "$swarm_warned" ] && [ $code != 0 ] && [ $code != {JobSignals.CheckpointExitCode} ]; then
+          echo "swarm: exit code $code after the batch system's warning signal" >>{errorLog}
+          code=$((128 + swarm_warned))
+        fi
+
+        """;
 
     // A file is removed first, because it may be a link to stored content.
     private static string RedirectionsOf(ActivityContext context, (string Output, string Error) logs)

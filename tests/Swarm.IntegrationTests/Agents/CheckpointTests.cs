@@ -39,6 +39,21 @@ public sealed class CheckpointTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task Exit_code_85_keeps_the_checkpoint_and_another_failure_does_not()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        const string Legs = """
+            echo $SWARM_ATTEMPT >> state; cp state result
+            case $SWARM_ATTEMPT in 1) exit 85 ;; 2) exit 1 ;; esac
+            """;
+        ActivitySpec spec = Orders.Sh("long", Legs, "result") with { Retries = 2, Checkpoint = new(["state"]) };
+
+        CampaignQueries campaign = await swarm["alpha"].RunAsync(Orders.Graph([], spec));
+
+        Assert.Equal("1\n3\n", swarm["alpha"].Read($"campaigns/{campaign.Graph.Id}/long/result"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_drained_agent_interrupts_the_activity_and_another_continues_it()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -204,7 +204,7 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
             [
                 "--unshare-all", "--die-with-parent", "--bind", "/", "/", "--dev", "/dev", "--proc", "/proc",
                 "sh", "-c",
-                EnclosedWriters.ScriptOf(["*/out"], "1", folder.Below("killed"), forwardsSignals: true, minWaitSeconds),
+                EnclosedWriters.ScriptOf(["*/out"], "1", folder.Below("killed"), minWaitSeconds),
                 "swarm",
                 "sh", "-c", line,
             ])

@@ -52,7 +52,8 @@ public sealed class SignalWitnessTests
     [InlineData(true, 0, 0.5, 50)]
     [InlineData(true, 0, 5, 100)]
     [InlineData(true, 0, 60, 600)]
-    [InlineData(true, 1, 0.5, 100)]
+    [InlineData(true, 1, 0.5, 50)]
+    [InlineData(false, 143, 0.5, 1000)]
     [InlineData(true, 143, 0.5, 1000)]
     public void The_hold_grows_with_the_run_time(bool isPreemptible, int exit, double seconds, int millis) =>
         Assert.Equal(

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -16,9 +17,6 @@ internal sealed class Checkpointer(
 
     private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-
-    // Below the 30 s that a stopping agent waits, so that time is left to save the files.
-    private static readonly TimeSpan s_defaultGrace = TimeSpan.FromSeconds(20);
 
     // Each file's copy has a limit by its size. This one is below the day for which the store keeps unreported files.
     private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromHours(20);
@@ -38,7 +36,8 @@ internal sealed class Checkpointer(
 
     /// <summary>The time between SIGTERM and SIGKILL for an activity; null if it has no checkpoint policy.</summary>
     internal static TimeSpan? GraceOf(ActivitySpec spec, ExecutionOptions options) => spec.Checkpoint is not { } policy
-        ? null : policy.Grace ?? (options.KillGrace > s_defaultGrace ? options.KillGrace : s_defaultGrace);
+        ? null
+        : policy.Grace ?? (options.KillGrace > JobSignals.DefaultGrace ? options.KillGrace : JobSignals.DefaultGrace);
 
     /// <summary>Restores the order's checkpoint.</summary>
     /// <returns>A note on how the attempt starts; empty if there was no checkpoint.</returns>
@@ -95,8 +94,10 @@ internal sealed class Checkpointer(
         ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost } => true,
         ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost } => true,
 
-        // A Pegasus job asks to be continued by failing. Any other program may have failed while it wrote the files.
-        ActivityOutcome.Failed { Code: ErrorCode.ExitCode or ErrorCode.Signal } => PegasusTerms.ApplyTo(order.Graph),
+        // A Pegasus job asks to be continued by any failure. Another program may have failed while it wrote the files.
+        ActivityOutcome.Failed { Code: ErrorCode.ExitCode or ErrorCode.Signal, Facts: var facts } =>
+            facts.ExitCode == JobSignals.CheckpointExitCode || JobSignals.HasEnded(facts.Signal, facts.ExitCode)
+            || PegasusTerms.ApplyTo(order.Graph),
         _ => false,
     };
 

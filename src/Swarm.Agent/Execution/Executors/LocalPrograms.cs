@@ -155,7 +155,7 @@ internal sealed class LocalPrograms(
             return new PluginOutcome(ErrorCode.CannotStart, why);
         }
 
-        if (EnclosedWriters.PrefixOf(Workspace, forwardsSignals: true) is [_, ..] prefix
+        if (EnclosedWriters.PrefixOf(Workspace) is [_, ..] prefix
             && await _container.HasShellAsync(cancellationToken))
         {
             _containerPrefix = prefix;

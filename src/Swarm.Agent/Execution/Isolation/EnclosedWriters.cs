@@ -7,7 +7,8 @@ namespace Swarm.Agent.Execution.Isolation;
 
 /// <summary>
 /// Waits inside a container, or the sandbox of a batch job, for processes that outlive their program and still write an
-/// output. They are killed when the first process ends, so a shell takes that place and runs the program.
+/// output, or still save their state after a signal. They are killed when the first process ends, so a shell takes that
+/// place and runs the program.
 /// </summary>
 /// <remarks>An image may have few tools. Without <c>ls</c>, every open file counts as an output.</remarks>
 internal static partial class EnclosedWriters
@@ -18,32 +19,14 @@ internal static partial class EnclosedWriters
     private const string Shell = "/bin/sh";
     private const int MinWaitSeconds = 60;
 
-    // The runtime signals only the first process. The input is passed on explicitly, or it would be /dev/null.
-    private const string RunForwarding = """
-        { (exec "$@") <&9 9<&- & } 9<&0
-        swarm_program=$!
-        for swarm_signal in TERM HUP USR1 USR2; do
-          trap "swarm_woken=yes; kill -$swarm_signal $swarm_program 2>/dev/null" $swarm_signal
-        done
-        swarm_woken=yes
-        while [ "$swarm_woken" ]; do swarm_woken=; wait $swarm_program 2>/dev/null; swarm_code=$?; done
-        """;
-
-    // A batch system signals all processes of a job.
-    private const string Run = """
-        trap : TERM
-        (exec "$@")
-        swarm_code=$?
-        """;
+    private const string Run = JobSignals.Functions + JobSignals.FindInNamespace + JobSignals.RunArguments;
 
     /// <summary>Whether a command is the shell that forwards signals, which ends when its program is killed.</summary>
     internal static bool Wraps(ProcessSpec process) =>
-        process.Arguments is ["-c", { } script, ..] && script.Contains(RunForwarding, StringComparison.Ordinal);
+        process.Arguments is ["-c", { } script, ..] && script.Contains(Run, StringComparison.Ordinal);
 
-    /// <summary>The words to put before a program; none if the attempt has no outputs.</summary>
-    /// <param name="workspace">The attempt's workspace.</param>
-    /// <param name="forwardsSignals">Whether the program gets signals only through the first process.</param>
-    internal static IReadOnlyList<string> PrefixOf(Workspace workspace, bool forwardsSignals)
+    /// <summary>The words to put before a program; none if the attempt has neither outputs nor a checkpoint.</summary>
+    internal static IReadOnlyList<string> PrefixOf(Workspace workspace)
     {
         // The enclosure may reach the workspace by another real path, so only the end of a path is compared.
         string workspaces = Path.GetDirectoryName(workspace.Root)!;
@@ -56,8 +39,9 @@ internal static partial class EnclosedWriters
         ];
         string streams = (spec.StandardOutput is null ? "" : "1 ") + (spec.StandardError is null ? "" : "2");
         string mark = Path.Combine(workspace.WorkingDir, JobWriters.KilledMark);
-        return outputs.Length == 0
-            ? [] : [Shell, "-c", ScriptOf(outputs, streams, mark, forwardsSignals, MinWaitSeconds), "swarm"];
+        string script =
+            outputs.Length > 0 ? ScriptOf(outputs, streams, mark, MinWaitSeconds) : $"{Run}exit $swarm_code";
+        return outputs.Length == 0 && spec.Checkpoint is null ? [] : [Shell, "-c", script, "swarm"];
     }
 
     /// <summary>
@@ -68,7 +52,7 @@ internal static partial class EnclosedWriters
     internal static string ForJob(Workspace workspace)
     {
         string found = JobEnclosure.Quote(Path.Combine(workspace.Root, "enclosure-shell"));
-        return PrefixOf(workspace, forwardsSignals: true) is not [_, ..] prefix ? "" : $$"""
+        return PrefixOf(workspace) is not [_, ..] prefix ? "" : $$"""
             if [ -z "$swarm_probing${{MpiRanks.SharesNode}}" ] && { [ -e {{found}} ] ||
               swarm_probing=yes /bin/sh "$0" {{JobEnclosure.Quote(Probe)}} </dev/null >/dev/null 2>&1; }; then
               : >{{found}}
@@ -82,10 +66,9 @@ internal static partial class EnclosedWriters
     /// <param name="outputs">Shell patterns for the paths of the outputs.</param>
     /// <param name="streams">The descriptors of the standard streams that are outputs.</param>
     /// <param name="mark">The folder to make if processes are left.</param>
-    /// <param name="forwardsSignals">Whether the program gets signals only through the first process.</param>
     /// <param name="minWaitSeconds">The least time that writers get.</param>
     internal static string ScriptOf(
-        IEnumerable<string> outputs, string streams, string mark, bool forwardsSignals, int minWaitSeconds) => $$"""
+        IEnumerable<string> outputs, string streams, string mark, int minWaitSeconds) => $$"""
         swarm_clock() { swarm_now=0.0; read -r swarm_now _ 2>/dev/null </proc/uptime; swarm_now=${swarm_now%.*}; }
         swarm_writes() {
           command -v ls >/dev/null || return 0
@@ -130,8 +113,7 @@ internal static partial class EnclosedWriters
           [ "$*" = "$swarm_listed" ] || swarm_left=yes swarm_changed=yes
         }
         swarm_clock; swarm_began=$swarm_now
-        {{(forwardsSignals ? RunForwarding : Run)}}
-
+        {{Run}}
         # Without a process namespace of its own, the other processes are not the program's.
         [ $swarm_code = 0 ] && [ $PPID -le 1 ] && [ -r /proc/uptime ] || exit $swarm_code
         trap 'exit 143' TERM

@@ -7,6 +7,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
 
@@ -122,21 +123,28 @@ internal sealed class Podman(
         string killed = Workspace.Order.Spec.Resources.MemoryBytes == 0 ? "" : $"""
             [ $code = {Killed} ] && fail {ErrorCode.OutOfMemory} 'held more memory than it asked for and was killed'
             """;
+        TimeSpan grace = Workspace.Order.Spec.Checkpoint is { } policy
+            ? policy.Grace ?? JobSignals.DefaultGrace : Options.KillGrace;
         string script = $$"""
             why=$({{JobEnclosure.Quote([Shell, "-c", .. LoadImageArguments])}}) || fail {{ErrorCode.CannotStart}} "$why"
 
-            # The container is not a child of this script, so killing the job would miss it.
             name={{JobEnclosure.Quote(Name(JobId))}}-$$
             swarm_keeper=$(mktemp) || fail {{ErrorCode.CannotStart}} 'no temporary file can be created'
             trap 'rm -f "$swarm_keeper"' EXIT
             {{ConmonUsageSampler.Script}}
-            end() {
-              kill -KILL $! $swarm_podman
-              wait
-              {{podman}} rm --force --ignore "$name"
-              exit 143
-            }
-            trap 'end >/dev/null 2>&1' TERM INT
+            {{JobSignals.Functions}}
+
+            # The container is not a child of this script, so killing the job would miss it. An orphan, which may
+            # outlive the job, removes it when podman or the grace period has ended.
+            swarm_remove() { {{podman}} rm --force --ignore "$name" >/dev/null 2>&1; }
+            swarm_on_stop() (
+              {{JobSignals.Ignore}}
+              swarm_pauses={{(long)Math.Ceiling(grace.TotalSeconds) * 5}}
+              {
+                while [ $((swarm_pauses -= 1)) -ge 0 ] && kill -0 $swarm_podman; do swarm_pause; done
+                swarm_remove
+              } >/dev/null 2>&1 &
+            )
             {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
             swarm_shm={{string.Concat(SharedMemory)}}
             [ "${{MpiRanks.SharesNode}}" ] && swarm_shm=
@@ -146,10 +154,13 @@ internal sealed class Podman(
             {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus $swarm_shm \
               {{mpi}} {{run}} "$@" <&8 8<&- &
             swarm_podman=$!
-            watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}} &
-            wait $swarm_podman
-            code=$?
-            wait
+            ({{JobSignals.Ignore}}
+              watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}}) &
+            swarm_sampler=$!
+            swarm_supervise $swarm_podman
+            code=$swarm_code
+            swarm_wait $swarm_sampler
+            [ "$swarm_asked" ] && { swarm_remove; exit $((128 + swarm_asked)); }
             {{killed}}
             exit $code
             """;

@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
 
@@ -116,12 +117,12 @@ internal static class Sandbox
             TrailingArguments(variables, workspace.WorkingDir, workspace, mounts, options);
 
         // Only the target machine knows which paths exist. Arguments are prepended, hence the reverse order. Bubblewrap
-        // must ignore the job's SIGTERM, or it would exit at once with the program in it.
+        // must ignore the job's signals, or it would exit at once with the program in it.
         string script = $"""
             [ -x {program} ] || fail {ErrorCode.CannotStart} "there is no "{program}" to make its sandbox; install it"
-            set -- {JobEnclosure.Quote(EnclosedWriters.PrefixOf(workspace, forwardsSignals: false))} "$@"
-            swarm_heed='/usr/bin/env --default-signal=TERM'
-            if $swarm_heed >/dev/null 2>&1; then trap '' TERM; set -- $swarm_heed "$@"; fi
+            set -- {JobEnclosure.Quote(EnclosedWriters.PrefixOf(workspace))} "$@"
+            {JobSignals.FindReset}
+            if [ "$swarm_heed" ]; then {JobSignals.Ignore}; set -- $swarm_heed "$@"; fi
             set -- {JobEnclosure.Quote(shown)} "$@"
             for swarm_path in {JobEnclosure.Quote(HiddenWith(hidden, options).Reverse())}; do
               if [ -d "$swarm_path" ]; then set -- --tmpfs "$swarm_path" "$@"

@@ -5,6 +5,7 @@ using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Processes;
 
@@ -40,6 +41,9 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     /// <summary>How long an attempt waits for the witness after a program's end; null for not at all.</summary>
     internal SignalSkew? Skew { get; init; }
+
+    /// <summary>Passes a batch system's warnings on to the programs; null if they get none.</summary>
+    internal WarningRelay? Warnings { get; init; }
 
     /// <summary>Whether callers never block, so that they may continue on the thread that watches programs.</summary>
     internal bool ContinuesInline { get; init; }
@@ -144,22 +148,29 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         try
         {
             (child, int refused) = await StartWithRetryAsync(
-                path, process, streams, confinement, writers is not null, cancellationToken);
+                path, process, streams, confinement, KeepsGroup(writers, confinement), cancellationToken);
             if (child is null)
             {
                 return NotStarted(ProgramFinder.Explain(refused, path, process));
             }
 
             await RecordAsync(slot, child, before);
+            Warnings?.Add(child.Pid);
             server?.OnStarted(child);
             (ProgramUsage? beforeStop, string? unfinished) = await WaitWithTimeoutAsync(
-                child, writers, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
+                child, writers, process.TimeLimit, confinement, cancellationToken);
             ProgramExit exit = await child.Ended;
+            bool wasWarned = Warnings?.Remove(child.Pid) == true && server is null;
             await WaitForGroupExitAsync(child.Pid);
             ProcessResult result = Result(exit, beforeStop, child, confinement);
             if (beforeStop is not null && cancellationToken.IsCancellationRequested)
             {
                 throw new ProgramStoppedException(result.Usage, cancellationToken);
+            }
+
+            if (wasWarned && result is { End: ProcessEnd.Signaled } or { End: ProcessEnd.Exited, ExitCode: not 0 })
+            {
+                throw new SwarmException(ErrorCode.JobLost, "its program ended after a warning signal");
             }
 
             result = streams.Complete(result, cancellationToken);
@@ -168,10 +179,15 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         }
         finally
         {
+            Warnings?.Remove(child?.Pid ?? 0);
             Limits.Watch.Remove(child?.Pid ?? 0);
             records.Free(slot);
         }
     }
+
+    // Processes that outlive the leader may be writing an output or a checkpoint.
+    private static bool KeepsGroup(BackgroundWriters? writers, Confinement confinement) =>
+        writers is not null || confinement.Grace is not null;
 
     private static ProcessResult NotStarted((StatusCause Cause, string Text) why) =>
         new(ProcessEnd.NotStarted, 0, "", why.Text) { Cause = why.Cause };
@@ -294,13 +310,14 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         ChildProcess child,
         BackgroundWriters? writers,
         TimeSpan? limit,
-        TimeSpan grace,
+        Confinement confinement,
         CancellationToken cancellationToken)
     {
-        TimeSpan wait = WaitFor(limit);
+        (TimeSpan wait, TimeSpan grace) = (WaitFor(limit), confinement.Grace ?? options.KillGrace);
+        int? signals = confinement.Grace is null || Skew is null ? null : Witness.Count(seesPending: false);
         try
         {
-            if (writers is null)
+            if (!KeepsGroup(writers, confinement))
             {
                 await child.Ended.WaitAsync(wait, time, cancellationToken);
                 return (null, null);
@@ -308,25 +325,37 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             long start = time.GetTimestamp();
             await child.LeaderExited.WaitAsync(wait, time, cancellationToken);
-            string? unfinished =
-                await writers.WaitAsync(child.Pid, time.GetElapsedTime(start), limit, cancellationToken);
+            if (confinement.Grace is not null
+                && new ProgramExit(ProcessTable.WaitStatusOf(child.Pid), ProgramUsage.None) is var leader
+                && JobSignals.HasEnded(leader.Signal == 0 ? null : leader.Signal, leader.Code))
+            {
+                // The signal has probably reached the others too, and did not come from this process.
+                await WaitOutAsync(child, grace);
+                return (null, null);
+            }
+
+            string? unfinished = writers is null
+                ? null : await writers.WaitAsync(child.Pid, time.GetElapsedTime(start), limit, cancellationToken);
             child.Kill();
             return (null, unfinished);
         }
         catch (Exception interruption) when (interruption is TimeoutException or OperationCanceledException)
         {
             ProgramUsage usage = child.Ended.IsCompleted ? ProgramUsage.None : TreeUsage.Of(child.Pid);
-            await TerminateAsync(child, grace);
+
+            // If a sender signals all processes, a second SIGTERM would interrupt the saving of the checkpoint.
+            await Task.Delay(signals is null ? TimeSpan.Zero : Skew!.Usual, time, CancellationToken.None);
+            child.Terminate(hasSignal: signals is not null && Witness.Count() != signals);
+            await WaitOutAsync(child, grace);
             return (usage, null);
         }
     }
 
-    // A shell usually exits on SIGTERM at once while its children handle the signal, so the grace period covers the
-    // whole group.
-    private async Task TerminateAsync(ChildProcess child, TimeSpan wait)
+    // A shell usually exits on a signal at once while its children handle it, so the grace period covers the whole
+    // group.
+    private async Task WaitOutAsync(ChildProcess child, TimeSpan wait)
     {
         using CancellationTokenSource grace = new(wait, time);
-        child.Terminate();
         try
         {
             await child.LeaderExited.WaitAsync(grace.Token);

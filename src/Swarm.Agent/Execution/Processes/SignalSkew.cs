@@ -1,4 +1,5 @@
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Processes;
 
@@ -16,6 +17,9 @@ internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
 
     internal bool IsPreemptible => isPreemptible;
 
+    /// <summary>How long a sender usually takes to go through all processes.</summary>
+    internal TimeSpan Usual => isPreemptible ? s_max / 10 : TimeSpan.Zero;
+
     internal static bool IsInBatchJob(Func<string, string?> variable) => s_jobs.Any(name => variable(name) is not null);
 
     /// <summary>Notes this process's own signal, whose sender may still be going through the others.</summary>
@@ -31,9 +35,11 @@ internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
         }
     }
 
-    internal TimeSpan After(ProcessResult result, TimeSpan ran) => ran > 100 * s_max ? s_max
-        : !isPreemptible ? ran / 100
-        : result is { End: ProcessEnd.Signaled } or { ExitCode: > 128 } ? s_max
-        : ran > 10 * s_max ? ran / 100
-        : ran > s_max || result.ExitCode != 0 ? s_max / 10 : ran / 10;
+    /// <summary>
+    /// The usual time, kept between a hundredth and a tenth of the run time. A program that a stop signal has ended
+    /// gets the longest wait.
+    /// </summary>
+    internal TimeSpan After(ProcessResult result, TimeSpan ran) =>
+        JobSignals.HasEnded(result.End == ProcessEnd.Signaled ? result.ExitCode : null, result.ExitCode) ? s_max
+        : new(Math.Min(s_max.Ticks, Math.Max(ran.Ticks / 100, Math.Min(Usual.Ticks, ran.Ticks / 10))));
 }

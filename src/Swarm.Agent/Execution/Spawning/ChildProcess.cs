@@ -146,14 +146,15 @@ internal sealed class ChildProcess
     }
 
     /// <summary>Sends SIGTERM to the group, which may then outlive its leader until <see cref="Kill"/>.</summary>
-    internal void Terminate()
+    /// <param name="hasSignal">Whether the group has it from another sender, and only gets the time.</param>
+    internal void Terminate(bool hasSignal = false)
     {
         lock (_gate)
         {
             if (!_reaped)
             {
                 _hasGrace = true;
-                Libc.SignalGroup(Pid, Libc.SignalTerminate);
+                Libc.SignalGroup(Pid, hasSignal ? 0 : Libc.SignalTerminate);
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Swarm.Agent.Platform;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Workers.Node;
 
@@ -15,7 +16,7 @@ internal sealed class NodeFolder : IDisposable
     // At its start it removes the folders of workers that were killed together with their guards.
     private const string Guard = $$"""
         PATH=/usr/bin:/bin:$PATH
-        trap '' INT TERM HUP
+        {{JobSignals.Ignore}}
         for old in "$4"*; do
           pid=${old#"$4"}
           if [ ! -e "/proc/${pid%-*}" ] && [ ! -L "$old" ] && [ -O "$old" ]; then
