@@ -288,6 +288,40 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
             "two core-hours are counted");
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "srun", "mpicc.mpich", "mpirun.mpich")]
+    public async Task An_MPI_step_gives_the_answer_of_a_plain_job_or_is_refused()
+    {
+        string source = _swarm.Home.File("size.c", """
+            #include <mpi.h>
+            #include <stdio.h>
+            int main(int argc, char **argv) {
+              int size;
+              MPI_Init(&argc, &argv);
+              MPI_Comm_size(MPI_COMM_WORLD, &size);
+              printf("%d ranks\n", size);
+              return MPI_Finalize();
+            }
+            """);
+        (string program, string plain) = (_swarm.Home.File("size"), _swarm.Home.File("plain"));
+        string answer = _swarm.Home.File("answer");
+        string launch = $"UCX_NET_DEVICES=lo UCX_LOG_LEVEL=fatal HYDRA_IFACE=lo mpirun.mpich {program}";
+        await slurm.Cluster.RunAsync("mpicc.mpich", source, "-o", program);
+        await slurm.Cluster.RunAsync("sbatch", "--wait", "--nodes=1", "--ntasks=2", "--wrap", $"{launch} > {plain}");
+        await StartAsync();
+        (await AddAsync()).AssertSuccess();
+
+        await RunAsync(_swarm.Home, $$"""
+            var c = new Swarm.Sdk.Campaign("ranks");
+            var first = c.Step("mpirun").Bash("{{launch}} > x; cp x {{answer}}").Needs(cores: 2).Writes("x");
+            c.Step("direct").Bash("srun -n 2 {{program}} & wait").Needs(cores: 2).Reads(first.Output);
+            await c.DispatchAsync();
+            """);
+
+        Assert.All([plain, answer], file => Assert.Equal("2 ranks\n2 ranks\n", File.ReadAllText(file)));
+        Assert.Contains("it calls srun", $"{await _swarm.JsonAsync("activity", "show", "last/direct")}");
+        Assert.DoesNotContain("size", await slurm.Cluster.RunAsync("squeue", "-h", "-t", "all", "-o", "%j"));
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 

@@ -171,7 +171,15 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         try
         {
             any.Token.ThrowIfCancellationRequested();
-            return await _programs!.RunAsync(ProcessOf(order), any.Token);
+            LocalPrograms programs = _programs!;
+            ActivitySpec spec = workspace.Order.Spec;
+            ValueTask<ProcessResult> Run(ProcessSpec process) => programs.RunAsync(process, any.Token);
+
+            // A sandbox or a container reaches neither Slurm nor the guard's files.
+            return node.Variables.Launchers is { } guard && !programs.IsSandboxed
+                && !EnvironmentOptions.HasContainer(spec)
+                    ? await guard.RunAsync(ProcessOf(order), Math.Max(1, (int)spec.Resources.Cores), Run)
+                    : await Run(ProcessOf(order));
         }
         catch (OperationCanceledException) when (node.Leaving.IsCancellationRequested)
         {

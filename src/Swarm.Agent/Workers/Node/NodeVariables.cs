@@ -17,6 +17,9 @@ internal sealed class NodeVariables(ExecutionOptions options, string folder, str
     private readonly Dictionary<string, string> _forHost = RunEnvironment.Read(options, RunEnvironment.JobNames);
     private readonly string? _moduleCommand = JobEnvironment.ModuleCommandOf(options);
 
+    /// <summary>Null if the worker is in no Slurm job.</summary>
+    internal LauncherGuard? Launchers { get; } = LauncherGuard.Of(folder, Environment.GetEnvironmentVariable);
+
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal Dictionary<string, string> Of(ActivitySpec spec, bool isSandboxed)
     {

@@ -1,0 +1,104 @@
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Platform;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>
+/// Keeps the launchers of parallel programs within a step's share of its worker's Slurm job. <c>mpirun</c> gets the
+/// step's cores as its slots. <c>srun</c> is refused: it would submit another job, or take the cores of other steps.
+/// </summary>
+/// <param name="folder">A folder for its files.</param>
+/// <param name="job">The id of the worker's job.</param>
+internal sealed class LauncherGuard(string folder, string job)
+{
+    internal const string Remedy =
+        "it calls srun, which cannot keep to one step's share of a worker's job; make the step a batch job with "
+        + ".By(\"slurm\"), or start its ranks on this node with mpirun";
+
+    // Names the file that the stand-in for srun creates. A script may hide an exit code, as in 'srun a & wait'.
+    private const string MarkVariable = "SWARM_SRUN_MARK";
+
+    private static readonly Lock s_writing = new();
+
+    private string Programs => Path.Combine(folder, "bin");
+
+    // A step may ask for srun's version, or get a job of its own with salloc or sbatch.
+    private string Script => $$"""
+        #!/bin/sh
+        job={{JobEnclosure.Quote(job)}}
+        case $#:${1-} in 1:-V | 1:--version | 1:--help | 1:--mpi=list) ;; *)
+          if [ "${SLURM_JOB_ID:-$job}" = "$job" ]; then
+            echo {{JobEnclosure.Quote($"swarm: {Remedy}")}} >&2
+            : >>"${SWARM_SRUN_MARK:-/dev/null}"
+            exit 1
+          fi
+        esac
+        set -f
+        IFS=:
+        for folder in $PATH; do
+          if [ -x "$folder/srun" ] && ! [ "$folder/srun" -ef "$0" ]; then exec "$folder/srun" "$@"; fi
+        done
+        echo 'srun: not found' >&2
+        exit 127
+
+        """;
+
+    /// <summary>The guard of a worker; null outside a Slurm job.</summary>
+    internal static LauncherGuard? Of(string folder, Func<string, string?> variable) =>
+        variable("SLURM_JOB_ID") is { Length: > 0 } id ? new(Path.Combine(folder, "launchers"), id) : null;
+
+    /// <summary>Runs a program of a step that has some cores.</summary>
+    /// <exception cref="SwarmException">The program has called <c>srun</c>, or the disk is full.</exception>
+    internal async ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, int cores, Func<ProcessSpec, ValueTask<ProcessResult>> run)
+    {
+        string mark = Path.Combine(folder, $"refused-{Guid.NewGuid():N}");
+        ProcessResult result = await run(process with { Environment = VariablesOf(process, cores, mark) });
+        if (!File.Exists(mark))
+        {
+            return result;
+        }
+
+        File.Delete(mark);
+        throw new SwarmException(ErrorCode.CannotStart, Remedy);
+    }
+
+    // Steps share the files, because only functions with equal variables share a warm host.
+    private static string Write(string path, string text)
+    {
+        lock (s_writing)
+        {
+            if (!File.Exists(path))
+            {
+                DurableFile.Replace(path, text);
+                FileCalls.SetMode(path, FileStat.PrivateFolder);
+            }
+        }
+
+        return path;
+    }
+
+    // A script may look for srun, and do without it.
+    private static bool HasSrun(string path) =>
+        HostProgram.FoldersOf(path).Any(one => File.Exists(Path.Combine(one, "srun")));
+
+    private Dictionary<string, string> VariablesOf(ProcessSpec process, int cores, string mark)
+    {
+        Dictionary<string, string> variables = new(process.Environment) { [MarkVariable] = mark };
+        if (variables.TryGetValue("PATH", out string? path) && HasSrun(path))
+        {
+            Write(Path.Combine(Programs, "srun"), Script);
+            variables["PATH"] = $"{Programs}:{path}";
+        }
+
+        // MPICH would start one rank. Open MPI would start one on each core of the node, and bind the ranks of all
+        // steps to the same cores. Its version 5 has the names with PRTE.
+        variables.TryAdd("HYDRA_HOST_FILE", Write(Path.Combine(folder, $"hosts-{cores}"), $"localhost:{cores}\n"));
+        variables.TryAdd("OMPI_MCA_orte_set_default_slots", $"{cores}");
+        variables.TryAdd("PRTE_MCA_prte_set_default_slots", $"{cores}");
+        variables.TryAdd("OMPI_MCA_hwloc_base_binding_policy", "none");
+        variables.TryAdd("PRTE_MCA_hwloc_default_binding_policy", "none");
+        return variables;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Diagnostics;
+using Swarm.Agent.Workers.Node;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Swarm.Plugins;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Workers;
+
+/// <summary>A step on a worker in a Slurm job starts no tasks beyond its share.</summary>
+public sealed class LauncherGuardTests
+{
+    [Theory]
+    [InlineData("srun -n 2 solver")]
+    [InlineData("srun solver >/dev/null 2>&1 & wait")]
+    [InlineData("SLURM_JOB_ID=7 srun solver || true")]
+    public async Task Srun_fails_the_step_whatever_its_script_does_with_the_exit_code(string line)
+    {
+        SwarmException refusal = await Assert.ThrowsAsync<SwarmException>(() => RunAsync(line));
+
+        Assert.Equal((ErrorCode.CannotStart, LauncherGuard.Remedy), (refusal.Code, refusal.Message));
+    }
+
+    [Theory]
+    [InlineData("srun --mpi=list", "--mpi=list\n")]
+    [InlineData("SLURM_JOB_ID=8 srun --ntasks=2 solver", "--ntasks=2 solver\n")]
+    [InlineData("cat $HYDRA_HOST_FILE; echo $OMPI_MCA_orte_set_default_slots", "localhost:3\n3\n")]
+    public async Task Other_launches_go_on(string line, string output) => Assert.Equal(output, await RunAsync(line));
+
+    [Fact]
+    public void A_worker_outside_a_job_has_no_guard() => Assert.Null(LauncherGuard.Of("/", _ => null));
+
+    private static async Task<string> RunAsync(string line)
+    {
+        using TempFolder folder = new();
+        string site = Directory.CreateDirectory(folder.Below("site")).FullName;
+        File.CreateSymbolicLink(Path.Combine(site, "srun"), "/bin/echo");
+        ProcessSpec step = new()
+        {
+            FileName = "/bin/sh",
+            Arguments = ["-c", line],
+            WorkingDirectory = "/",
+            Environment = new Dictionary<string, string> { ["PATH"] = $"{site}:/usr/bin:/bin" },
+        };
+        return (await LauncherGuard.Of(folder.Below("worker"), _ => "7")!.RunAsync(step, 3, StartAsync)).OutputTail;
+    }
+
+    private static async ValueTask<ProcessResult> StartAsync(ProcessSpec step)
+    {
+        ProcessStartInfo start = new(step.FileName, step.Arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach ((string name, string value) in step.Environment)
+        {
+            start.Environment[name] = value;
+        }
+
+        using Process process = Process.Start(start)!;
+        string output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        return new ProcessResult(ProcessEnd.Exited, process.ExitCode, output, "");
+    }
+}
