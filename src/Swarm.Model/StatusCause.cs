@@ -77,4 +77,7 @@ public enum StatusCause
 
     /// <summary>All processes of the agent's host got SIGTERM, as at a shutdown.</summary>
     HostShutDown = 24,
+
+    /// <summary>The steps on the attempt's worker needed more memory than the worker or its batch job has.</summary>
+    WorkerOutOfMemory = 25,
 }

@@ -25,6 +25,7 @@ internal static class FailureClassifier
             (ErrorCode.CannotStart, StatusCause.None) => signal?.Rule is { } known && known != FailureRule.FileNotFound
                 ? known : FailureRule.CannotStart,
             (ErrorCode.CannotStart, _) => RuleOf(facts.Cause) ?? FailureRule.CannotStart,
+            (_, StatusCause.WorkerOutOfMemory) => FailureRule.WorkerOutOfMemory,
             (ErrorCode.OutOfMemory, _) => FailureRule.OutOfMemory,
             (ErrorCode.TimedOut, _) => FailureRule.TimedOut,
             (ErrorCode.DiskFull, _) => FailureRule.DiskFull,
@@ -47,6 +48,7 @@ internal static class FailureClassifier
             (ErrorCode.PluginRefused, StatusCause.MissingModule) => FailureRule.MissingModule,
             (ErrorCode.PluginRefused, _) => FailureRule.PluginRefused,
             (ErrorCode.PluginFailed, _) => FailureRule.PluginFailed,
+            (ErrorCode.JobLost, StatusCause.WallTimeEnded) when facts.Worker is not null => FailureRule.WorkerOutOfTime,
             (ErrorCode.JobLost, _) when facts.Worker is not null => FailureRule.WorkerLost,
             (ErrorCode.JobLost or ErrorCode.Canceled, _) => FailureRule.JobLost,
             (ErrorCode.Quarantined, _) => FailureRule.CrashesAgents,

@@ -158,8 +158,17 @@ internal sealed record FailureRule(
         "Read the agent's log; use .Checkpoint(…) if the work is often interrupted", FaultOrigin.Swarm);
 
     internal static readonly FailureRule WorkerLost = new(
-        "worker-lost", "its worker was lost or ran out of time",
+        "worker-lost", "its worker was lost or stopped",
+        "Find out what ended the worker or its batch job; use .Checkpoint(…) if that happens often", FaultOrigin.Swarm);
+
+    internal static readonly FailureRule WorkerOutOfTime = new(
+        "worker-lost", "its worker ran out of time",
         "Use .Within(…) so that it gets a worker with enough time, or .Checkpoint(…)", FaultOrigin.Swarm);
+
+    internal static readonly FailureRule WorkerOutOfMemory = new(
+        "worker-out-of-memory", "its worker ran out of memory",
+        "Request each step's memory with .Needs(memory: \"…\"), or raise 'swarm worker set GROUP --memory SIZE'",
+        FaultOrigin.Activity, true);
 
     internal static readonly FailureRule Outlasted = new(
         "allocation-too-short", "no allocation lasts long enough",

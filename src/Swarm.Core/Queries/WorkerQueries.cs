@@ -65,7 +65,7 @@ public sealed class WorkerQueries
             bool isPlaced = !connected.IsHopeless(demand) && connected.TryPlace(demand);
             foreach (int i in able.Where(i => !sparesGpus || groups[i].Shape.Resources.Gpus == 0))
             {
-                isPlaced = isPlaced || TryPack(demand.Needs, nodes[i], groups[i]);
+                isPlaced = isPlaced || TryPack(demand.NeedsOn(groups[i].Shape), nodes[i], groups[i]);
             }
         }
 

@@ -7,6 +7,11 @@ internal static class BatchText
     internal static bool ContainsAny(string text, params IEnumerable<string> phrases) =>
         phrases.Any(phrase => text.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>Whether a job's log shows a kill for memory. Without cgroups, its state shows only a signal.</summary>
+    internal static bool ShowsMemoryKill(string log) => ContainsAny(
+        log,
+        "exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem");
+
     /// <summary>The last line; empty if it is unterminated, because the start of a job id is another job's.</summary>
     internal static string LastCompleteLine(string output) =>
         output.EndsWith('\n') ? output.TrimEnd().Split('\n')[^1].Trim() : "";

@@ -29,6 +29,28 @@ public sealed class WorkerLossTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_step_that_outgrows_its_worker_fails_and_its_neighbour_runs_on()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        lender.Start(new WorkerSettings(await lender.NewTokenAsync()) { MemoryMib = 50 });
+        (string runs, string gate) = (lender.PathOf("runs"), lender.PathOf("gate"));
+        CampaignId calm = await lender.SubmitAsync(
+            Sh("calm", $"touch {runs}; until [ -e {gate} ]; do sleep 0.2; done; echo $SWARM_ATTEMPT > x", "x"));
+        await LendingAgent.UntilAsync(() => File.Exists(runs));
+
+        CampaignId hog = await lender.SubmitAsync(Sh("hog", "{ head -c 100M /dev/zero; sleep 60; } | tail > x", "x"));
+
+        await lender.UntilAsync(queries => queries.Find(hog)!.Activity(0).Attempt != Attempt.First);
+        File.WriteAllText(gate, "");
+        Assert.Equal("1\n", await lender.ResultAsync(calm, "calm/x"));
+        Assert.Equal(ActivityState.Failed, (await lender.Agent.WaitForEndAsync(hog)).State);
+        Assert.Contains(
+            "its worker ran out of memory",
+            $"{await lender.Agent.ShowAsync(new Protocol.V1.ShowCampaignRequest { Campaign = hog.Text })}");
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_lost_worker_leaves_its_periodic_checkpoint_and_a_map_does_not_trust_its_journal()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();

@@ -73,6 +73,17 @@ public sealed class FailureClassifierTests
     public void A_kill_near_the_memory_request_is_out_of_memory(bool isNearLimit, string rule) => Assert.Equal(
         rule, OlderAgent.Classify(ErrorCode.Signal, "ended by signal 9 (SIGKILL)", isNearLimit).Rule.Id);
 
+    [Theory]
+    [InlineData(StatusCause.WorkerLost, false, false)]
+    [InlineData(StatusCause.WallTimeEnded, true, false)]
+    [InlineData(StatusCause.WorkerOutOfMemory, false, true)]
+    public void The_advice_for_a_lost_worker_follows_its_cause(StatusCause cause, bool namesTime, bool namesMemory)
+    {
+        string advice = FailureClassifier.Of(ErrorCode.JobLost, "", new() { Cause = cause, Worker = "w" }).Rule.Advice;
+
+        Assert.Equal((namesTime, namesMemory), (advice.Contains(".Within"), advice.Contains("memory")));
+    }
+
     [Fact]
     public void Every_code_is_classified_with_any_message()
     {

@@ -7,7 +7,7 @@ namespace Swarm.Agent.Execution.Cgroups;
 
 /// <summary>
 /// Samples the memory of each running process tree four times a second and records the peak. Without a cgroup, it kills
-/// the largest program of an attempt that exceeds its limit.
+/// the largest program of an attempt that exceeds its limit. It also enforces <see cref="TotalBytes"/>.
 /// </summary>
 /// <remarks>
 /// The kernel's peak for an exited program includes the agent's memory, which it shared between fork and exec. That
@@ -31,6 +31,12 @@ internal sealed class MemoryMonitor : IDisposable
     internal MemoryMonitor(TimeProvider time) =>
         _timer = time.CreateTimer(_ => Sample(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
+    /// <summary>
+    /// The limit of all programs together; 0 for none. Beyond it, the largest attempt without a limit of its own loses
+    /// a program, before a batch system kills them all.
+    /// </summary>
+    internal long TotalBytes { get; set; }
+
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
@@ -40,6 +46,10 @@ internal sealed class MemoryMonitor : IDisposable
         s_known[program.Pid] = true;
         _programs[program.Pid] = new Watched(program, confinement);
         AdjustTimer();
+        if (TotalBytes > 0 && confinement.MemoryBytes == 0)
+        {
+            PreferForOomKill(program.Pid);
+        }
     }
 
     /// <summary>Counts a monitored program towards other limits, and forgets its peak.</summary>
@@ -86,6 +96,20 @@ internal sealed class MemoryMonitor : IDisposable
         pids.Sum(pid => HeldBy(pid, MaxDepth, UnreclaimableMemory.BoundOf)) > limitBytes
         && pids.Sum(pid => HeldBy(pid, MaxDepth, UnreclaimableMemory.Of)) > limitBytes;
 
+    // A job's cgroup may fill up between two samples, and the kernel would kill a large step that keeps to its request.
+    private static void PreferForOomKill(int pid)
+    {
+        try
+        {
+            using FileStream score = new($"/proc/{pid}/oom_score_adj", FileMode.Open, FileAccess.Write);
+            score.Write("1000"u8);
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // The program has exited.
+        }
+    }
+
     // Ticking without a program would be most of an idle worker's CPU time.
     private void AdjustTimer()
     {
@@ -111,16 +135,32 @@ internal sealed class MemoryMonitor : IDisposable
         try
         {
             ConmonProcess.CheckAll();
-            foreach (IGrouping<Confinement, (Watched Watched, long Bytes)> attempt in _programs
-                .Select(one => (one.Value, HeldBy(one.Key)))
-                .GroupBy(one => one.Value.Confinement))
+            (Watched Watched, long Bytes)[] all = [.. _programs.Select(one => (one.Value, HeldBy(one.Key)))];
+            foreach (IGrouping<Confinement, (Watched Watched, long Bytes)> attempt in all
+                .GroupBy(one => one.Watched.Confinement))
             {
                 Enforce(attempt.Key, [.. attempt]);
+            }
+
+            if (TotalBytes > 0 && all.Sum(one => one.Bytes) > TotalBytes)
+            {
+                EnforceTotal([.. all.Select(one => one.Watched)]);
             }
         }
         finally
         {
             Volatile.Write(ref _sampling, 0);
+        }
+    }
+
+    private void EnforceTotal(Watched[] programs)
+    {
+        // A killed program is about to free its memory.
+        if (!programs.Any(one => one.WasKilled) && Exceeds(TotalBytes, [.. programs.Select(one => one.Program.Pid)])
+            && programs.Where(one => one.Confinement.MemoryBytes == 0).GroupBy(one => one.Confinement)
+                .MaxBy(attempt => attempt.Sum(UnreclaimableOf)) is { } largest)
+        {
+            KillLargest(largest);
         }
     }
 
@@ -139,12 +179,18 @@ internal sealed class MemoryMonitor : IDisposable
 
         if (Exceeds(confinement.MemoryBytes, [.. programs.Select(one => one.Watched.Program.Pid)]))
         {
-            Watched largest =
-                programs.MaxBy(one => HeldBy(one.Watched.Program.Pid, MaxDepth, UnreclaimableMemory.Of)).Watched;
-            largest.WasKilled = true;
-            largest.Program.Signal(Libc.SignalKill);
+            KillLargest(programs.Select(one => one.Watched));
         }
     }
+
+    private static void KillLargest(IEnumerable<Watched> programs)
+    {
+        Watched largest = programs.MaxBy(UnreclaimableOf)!;
+        largest.WasKilled = true;
+        largest.Program.Signal(Libc.SignalKill);
+    }
+
+    private static long UnreclaimableOf(Watched one) => HeldBy(one.Program.Pid, MaxDepth, UnreclaimableMemory.Of);
 
     private static long HeldBy(int pid, int depth, Func<int, long> read) =>
         read(pid) + (depth == 0 ? 0 : ProcessTable.ChildrenOf(pid).Sum(child => HeldBy(child, depth - 1, read)));

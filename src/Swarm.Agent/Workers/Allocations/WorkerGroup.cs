@@ -361,6 +361,11 @@ internal sealed class WorkerGroup(
         {
             await (!one.IsGone && grants.Find(one.Name) is { } grant
                 ? allocator.StopAsync(grant, cancellationToken) : Task.CompletedTask);
+            foreach (WorkerRun run in pool.Runs.GetAbsent().Where(its => its.Place.Grant == one.Name))
+            {
+                run.WasKilledForMemory |= JobLog.ShowsMemoryKill(pool.Fabric.Folders, one.Name);
+            }
+
             Array.ForEach([".token", ".sh", ".log"], extension => FileCalls.TryDelete(FileOf(one.Name, extension)));
             grants.Remove(one.Name);
             Log.Ended(logger, one.Name, options.Name);

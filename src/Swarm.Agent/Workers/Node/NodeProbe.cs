@@ -20,8 +20,11 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
         Number("SLURM_CPUS_PER_TASK") ?? (Number("SLURM_CPUS_ON_NODE") / Tasks) ?? PbsCores ?? (LsfSlots / Tasks)
             ?? OfCondorSlot("Cpus") ?? Environment.ProcessorCount);
 
-    internal long MemoryMib => (Number("SLURM_MEM_PER_NODE") / Tasks) ?? (Number("SLURM_MEM_PER_CPU") * Cores)
-        ?? OfCondorSlot("Memory") ?? ((GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / Tasks);
+    internal long MemoryMib => JobMemoryMib ?? ((GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / Tasks);
+
+    /// <summary>Its share of the job's memory; null if the batch system does not name one.</summary>
+    internal long? JobMemoryMib =>
+        (Number("SLURM_MEM_PER_NODE") / Tasks) ?? (Number("SLURM_MEM_PER_CPU") * Cores) ?? OfCondorSlot("Memory");
 
     // A job without such a variable was given none of the node's devices.
     internal int Gpus => GpuPool.Variables.Select(variable).OfType<string>().FirstOrDefault() is { } listed

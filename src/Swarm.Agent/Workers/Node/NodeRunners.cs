@@ -1,3 +1,4 @@
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -16,7 +17,17 @@ internal sealed class NodeRunners(AgentFolders folders, int gpus, TimeProvider t
     private readonly PidRegistry _records = new(folders);
     private readonly GpuPool _gpus = GpuPool.OfHost(gpus);
 
-    internal ProcessRunner For(Raw.Execution settings) => _runners.GetValueOrDefault(settings)
+    /// <summary>The memory that all programs may use together; 0 for no limit.</summary>
+    internal long MemoryBytes { get; init; }
+
+    internal ProcessRunner For(Raw.Execution settings)
+    {
+        ProcessRunner runner = GetOrAdd(settings);
+        runner.Limits.Watch.TotalBytes = runner.Options.MemoryLimits == MemoryLimits.Off ? 0 : MemoryBytes;
+        return runner;
+    }
+
+    private ProcessRunner GetOrAdd(Raw.Execution settings) => _runners.GetValueOrDefault(settings)
         ?? (_runners[settings] = new ProcessRunner(LinkCodec.Read(settings), _records, time)
         {
             Gpus = _gpus,

@@ -74,7 +74,9 @@ public sealed class WorkerProcess : IDisposable
                 + "lower --cores.");
         }
 
-        using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
+        // A worker that lends no memory still has that of its job.
+        long limitMib = (_settings.MemoryMib > 0 ? _settings.MemoryMib : _probe.JobMemoryMib) ?? 0;
+        using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time) { MemoryBytes = limitMib << 20 };
         await using NodeRuns runs = new();
         using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task timing = LeaveInTimeAsync(done.Token);

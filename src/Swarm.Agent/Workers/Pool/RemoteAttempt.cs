@@ -295,7 +295,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         }
         catch (SwarmException failure)
         {
-            Fault ??= failure;
+            Fault ??= WithMemoryKill(failure);
         }
         catch (IOException full) when (DiskFailure.OutageOf(Workspace.Root) == Outage.Permanent)
         {
@@ -349,8 +349,18 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         }
         catch (SwarmException failure)
         {
-            Fault ??= failure;
+            Fault ??= WithMemoryKill(failure);
             throw;
         }
     }
+
+    // A killed worker cannot say why it has gone.
+    private SwarmException WithMemoryKill(SwarmException failure) =>
+        failure is { Code: ErrorCode.JobLost, Facts.Cause: not StatusCause.WallTimeEnded }
+        && (JobLog.ShowsMemoryKill(pool.Fabric.Folders, run.Place.Grant) || run.WasKilledForMemory)
+            ? new SwarmException(ErrorCode.JobLost, "its job ran out of memory", failure)
+            {
+                Facts = StatusFacts.Of(StatusCause.WorkerOutOfMemory),
+            }
+            : failure;
 }

@@ -40,6 +40,9 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
     /// <summary>Why its worker is known to be gone, or null.</summary>
     internal string? LossReason { get; set; }
 
+    /// <summary>Whether its allocation's log, which is deleted by now, showed a kill for memory.</summary>
+    internal bool WasKilledForMemory { get; set; }
+
     /// <summary>The end of its lease while its worker is unreachable; otherwise null.</summary>
     internal DateTimeOffset? AwaitedUntil { get; set; }
 

@@ -282,8 +282,18 @@ internal sealed partial class LocalRunQueue(
         }
     }
 
-    private bool TryTakeWorker(Run run, Instant now) =>
-        workers.HasFreeCores && run.Order.Reuse is null && (run.Worker = workers.TryTake(DemandOf(run), now)) != null;
+    private bool TryTakeWorker(Run run, Instant now)
+    {
+        if (!workers.HasFreeCores || run.Order.Reuse is not null)
+        {
+            return false;
+        }
+
+        WorkerDemand demand = DemandOf(run);
+        run.Worker = workers.TryTake(demand, now);
+        run.Reserved = run.Worker is { } worker ? demand.NeedsOn(worker.Shape) : null;
+        return run.Worker is not null;
+    }
 
     /// <summary>Has the inputs of the next waiting runs fetched, as many as there are cores.</summary>
     internal void PrefetchInputs(MemberKey self, Instant now, Outbox outbox)
@@ -548,7 +558,7 @@ internal sealed partial class LocalRunQueue(
     {
         if (run.Worker is { } worker)
         {
-            workers.Release(worker, run.Order.Spec.Resources);
+            workers.Release(worker, run.Reserved ?? run.Order.Spec.Resources);
         }
         else if (run.State != ActivityState.Assigned)
         {
@@ -571,6 +581,9 @@ internal sealed partial class LocalRunQueue(
         internal Instant Since { get; set; }
 
         internal WorkerNode? Worker { get; set; }
+
+        /// <summary>What it has taken of that worker; null if it was adopted with its own needs.</summary>
+        internal Resources? Reserved { get; set; }
 
         internal bool IsPrefetched { get; set; }
 

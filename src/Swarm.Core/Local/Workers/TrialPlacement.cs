@@ -10,7 +10,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
 {
     private readonly List<(WorkerNode Node, Resources Free)> _open = [.. workers.Select(node => (node, node.Free))];
     private readonly HashSet<WorkerNode> _reserved = [];
-    private readonly HashSet<(object?, (string, string?), Resources, long, long, (bool, bool, bool, bool))>
+    private readonly HashSet<(object?, (string, string?), (Resources, int), long, long, (bool, bool, bool, bool))>
         _hopeless = [];
     private Resources _agent = freeAtAgent;
     private bool _isAgentReserved;
@@ -27,7 +27,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
     /// <summary>Places an activity. One that has to wait reserves a node, or smaller ones would starve it.</summary>
     internal bool TryPlace(WorkerDemand demand)
     {
-        if (demand.SuitsAgent && Fits(demand, _agent))
+        if (demand.SuitsAgent && Fits(demand.Needs, _agent))
         {
             _agent = _agent.Minus(demand.Needs);
             return true;
@@ -42,7 +42,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
                 continue;
             }
 
-            if (Fits(demand, free))
+            if (Fits(demand.NeedsOn(node.Shape), free))
             {
                 Take(i, demand);
                 return true;
@@ -57,7 +57,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
     }
 
     // A reservation can leave less than no memory, which does not concern an activity that asks for none.
-    private static bool Fits(WorkerDemand demand, Resources free) => ResourceSum.Of(free).Covers(demand.Needs);
+    private static bool Fits(Resources needs, Resources free) => ResourceSum.Of(free).Covers(needs);
 
     private void Reserve(int place, WorkerDemand demand)
     {
@@ -78,7 +78,8 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
 
     private void Take(int place, WorkerDemand demand)
     {
-        _open[place] = (_open[place].Node, _open[place].Free.Minus(demand.Needs));
+        (WorkerNode node, Resources free) = _open[place];
+        _open[place] = (node, free.Minus(demand.NeedsOn(node.Shape)));
         if (_open[place].Free.MilliCores <= 0)
         {
             _open.RemoveAt(place);

@@ -23,6 +23,9 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
     /// <summary>It gets no work before this time.</summary>
     internal Instant PausedUntil { get; set; }
 
+    /// <summary>When a run last began beside another; null if none has.</summary>
+    internal Instant? SharedAt { get; set; }
+
     /// <summary>The activity of its last run, if that found the disk full.</summary>
     internal ActivityId? TooLarge { get; set; }
 

@@ -29,6 +29,7 @@ internal sealed class WorkerTable(
     private readonly SortedSet<WorkerNode> _open = new(Comparer<WorkerNode>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
     private readonly Dictionary<(ActivityId, Attempt), WorkerNode> _found = [];
     private readonly LongRuns _long = new();
+    private readonly CrowdedRuns _crowded = new();
 
     // By name, because runs outlive the connection that a node stands for.
     private readonly Dictionary<string, Resources> _taken = [];
@@ -140,6 +141,7 @@ internal sealed class WorkerTable(
             state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille),
             SuitsAgent(campaign.Spec(index)));
         ActivityId activity = new(campaign.Graph.Id, index);
+        demand = demand with { Spread = _crowded.SpreadOf(activity) };
         demand = Bad.Restrict(_long.Lengthen(demand, activity, _offer), campaign, index, _offer);
         return _failed.GetValueOrDefault(activity) is { } tried
             && (demand.SuitsAgent
@@ -152,18 +154,19 @@ internal sealed class WorkerTable(
     internal bool CouldRun(WorkerDemand demand, Instant now) =>
         _nodes.Values.Any(node => node.CouldRun(demand with { FailedOn = null }, now));
 
-    /// <summary>Takes resources on one worker; null if none has them free.</summary>
+    /// <summary>Takes <see cref="WorkerDemand.NeedsOn"/> of one worker; null if none has that free.</summary>
     internal WorkerNode? TryTake(WorkerDemand demand, Instant now)
     {
         IEnumerable<WorkerNode> fitting = !WorkerShape.IsProgram(demand.Spec) ? []
-            : Available(now).Where(node => demand.Needs.FitsIn(node.Free) && node.CouldRun(demand, now));
+            : Available(now).Where(node => demand.NeedsOn(node.Shape).FitsIn(node.Free) && node.CouldRun(demand, now));
         if ((fitting.FirstOrDefault(node => _lastTrial?.HasReserved(node) != true)
             ?? fitting.FirstOrDefault()) is not { } chosen)
         {
             return null;
         }
 
-        SetTaken(chosen.Name, TakenOn(chosen.Name).Plus(demand.Needs));
+        chosen.SharedAt = _taken.ContainsKey(chosen.Name) ? now : chosen.SharedAt;
+        SetTaken(chosen.Name, TakenOn(chosen.Name).Plus(demand.NeedsOn(chosen.Shape)));
         return chosen;
     }
 
@@ -186,6 +189,11 @@ internal sealed class WorkerTable(
         }
 
         (CampaignRecord campaign, int index) = (state.Ledger.Find(result.Activity.Campaign)!, result.Activity.Index);
+        if (node is not null && state.Views.Protocol >= ProtocolVersion.TypedStatus)
+        {
+            result = result with { Outcome = _crowded.OnEnded(node, campaign, index, result.Outcome, began) };
+        }
+
         bool mayMove = Bad.Add(node, campaign, index, result.Outcome);
         WorkerDemand next = DemandOf(campaign, index);
         long ranMicros = node?.WorkedMicros(began, now) ?? 0;
