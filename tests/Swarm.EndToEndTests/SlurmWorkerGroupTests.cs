@@ -288,6 +288,25 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
             "two core-hours are counted");
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task An_idle_allocation_makes_way_for_a_job_and_a_queued_one_goes_with_its_campaign()
+    {
+        await StartAsync();
+        (await AddAsync("--idle", "1h")).AssertSuccess();
+        await _swarm.WaitForEndAsync(await _swarm.DispatchAsync("login", "c", "--bash", "a", "true"), "login");
+
+        string own = await slurm.Cluster.RunAsync("sbatch", "--parsable", "-N2", "--exclusive", "--wrap", "sleep 600");
+
+        await slurm.Cluster.HoldsAsync(
+            async () => await slurm.Cluster.RunAsync("squeue", "-h", "-o", "%i %t") == $"{own} R", "the job runs");
+        string id = await _swarm.DispatchAsync("login", "c", "--bash", "a", "true");
+        await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 2, "one is queued");
+
+        (await _swarm.RunAsync("campaign", "cancel", id)).AssertSuccess();
+
+        await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 1, "it is canceled");
+    }
+
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "srun", "mpicc.mpich", "mpirun.mpich")]
     public async Task An_MPI_step_gives_the_answer_of_a_plain_job_or_is_refused()
     {

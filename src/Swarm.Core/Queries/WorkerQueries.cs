@@ -24,6 +24,10 @@ public sealed class WorkerQueries
     internal WorkerQueries(ReplicatedState state, WorkerTable workers, WorkAuthorizer authorizer) =>
         (_state, _workers, _authorizer) = (state, workers, authorizer);
 
+    /// <summary>Whether a campaign has an activity that has not started, or a program that may add one.</summary>
+    public bool HasWorkAhead => _state.Ledger.Campaigns.Any(one => !one.IsFinal && (one.Program is { IsOpen: true }
+        || one.Count(ActivityState.Created) + one.Count(ActivityState.Queued) + one.Count(ActivityState.Assigned) > 0));
+
     /// <summary>Whether runs may still be placed on a worker of this agent.</summary>
     public bool Has(string worker) => _workers.Has(worker);
 

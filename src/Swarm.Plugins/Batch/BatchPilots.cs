@@ -10,6 +10,12 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
 {
     private readonly ConcurrentDictionary<string, JobRequirements> _queued = [];
 
+    /// <summary>
+    /// The reasons of the activities' jobs that wait for the user's limit on submitted jobs, by name. They are listed
+    /// as queued, so that an idle allocation can make room.
+    /// </summary>
+    internal ConcurrentDictionary<string, string> Refused { get; } = [];
+
     internal static IReadOnlyList<string> Check(IBatchSystem system, PilotOrder order) =>
         new BatchJobRequest(order.Needs, system).Problems;
 
@@ -56,6 +62,8 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
                     Obstacle = ObstacleOf(job, round.Offers),
                     IsSuspended = job.IsSuspended,
                 }),
+            .. Refused.Where(job => job.Key.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(job => new PilotJob("", job.Key, HasBegun: false, job.Value)),
         ];
     }
 

@@ -27,6 +27,8 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
     /// <summary>What the batch system's plugin objects to in the group's settings.</summary>
     internal IReadOnlyList<string> Problems => host.CheckPilot(new PilotOrder(Prefix, "/", Needs));
 
+    public bool HasBlockedJobs { get; private set; }
+
     private ActivitySpec Needs => BatchOrders.NeedsOf(
         "workers",
         group.By!,
@@ -100,9 +102,15 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
         }
     }
 
-    public async Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken) =>
-        (await host.PilotsAsync(Prefix, cancellationToken))?.DistinctBy(job => job.Name)
-            .ToDictionary(job => job.Name[Prefix.Length..]);
+    public async Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<PilotJob>? jobs = await host.PilotsAsync("", cancellationToken);
+        HasBlockedJobs =
+            jobs?.Any(job => !job.HasBegun && !IsAllocation(job) && GroupRemedies.WaitsForRoom(job.Note)) == true;
+        return jobs?.Where(IsAllocation).DistinctBy(job => job.Name).ToDictionary(job => job.Name[Prefix.Length..]);
+
+        static bool IsAllocation(PilotJob job) => job.Name.StartsWith(Prefix, StringComparison.Ordinal);
+    }
 
     public async Task StopAsync(WorkerGrant allocation, CancellationToken cancellationToken)
     {

@@ -1,3 +1,5 @@
+using Swarm.Plugins.Batch;
+
 namespace Swarm.Agent.Workers.Allocations;
 
 /// <summary>Says what to do about an allocation that has failed.</summary>
@@ -18,6 +20,10 @@ internal static class GroupRemedies
     internal static bool NeedsAdministrator(string reason) =>
         reason is "PartitionDown" or "PartitionInactive" or "JobHeldAdmin" or "AssocGrpCPUMinutesLimit"
             or "QOSGrpCPUMinutesLimit" or "AssocGrpBillingMinutes" or "QOSGrpBillingMinutes";
+
+    /// <summary>Whether Slurm's reason for a queued job may end with another job of the same user.</summary>
+    internal static bool WaitsForRoom(string reason) => reason == "Resources" || (!NeedsAdministrator(reason)
+        && BatchText.ContainsAny(reason, "PerUser", "PerAccount", "Grp", "MaxJobs", "MaxSubmit"));
 
     /// <summary>The flag or the key that a batch system's reason is about.</summary>
     internal static string SettingIn(string reason, bool isFlag) =>

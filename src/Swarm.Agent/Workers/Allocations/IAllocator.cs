@@ -6,6 +6,9 @@ namespace Swarm.Agent.Workers.Allocations;
 /// <summary>Gets and returns the nodes of one worker group.</summary>
 internal interface IAllocator
 {
+    /// <summary>Whether the last listing had another job of the user that waits for what an allocation holds.</summary>
+    bool HasBlockedJobs => false;
+
     /// <summary>Asks for an allocation.</summary>
     /// <param name="tokenFile">Its token. The allocation's other files differ only in their extension.</param>
     /// <param name="excluded">The nodes that it should not get, by the batch system's names.</param>

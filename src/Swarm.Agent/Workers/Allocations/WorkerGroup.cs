@@ -24,10 +24,14 @@ internal sealed class WorkerGroup(
     private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_suspensionGrace = TimeSpan.FromSeconds(10);
 
+    // The pause between two steps of a pipeline, or between two campaigns of a script, is shorter.
+    private static readonly TimeSpan s_unneededGrace = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
     private NodeExclusions _exclusions = new();
     private PilotAutoscaler? _autoscaler;
     private bool _isRefusal;
+    private long? _noWorkSince;
     private (Task<IReadOnlyDictionary<string, PilotJob>?> Jobs, long At)? _listing;
 
     internal WorkerGroupOptions Options => options;
@@ -82,9 +86,10 @@ internal sealed class WorkerGroup(
     }
 
     /// <summary>Follows its allocations, and starts and stops some. It waits for no other program.</summary>
+    /// <param name="hasWorkAhead">Whether any activity may still need a worker.</param>
     /// <param name="workers">The number of connected workers, by allocation.</param>
     internal async Task StepAsync(
-        int wantedNodes, UnfitWorkers unfit, IReadOnlyDictionary<string, int> workers, Instant now,
+        int wantedNodes, bool hasWorkAhead, UnfitWorkers unfit, IReadOnlyDictionary<string, int> workers, Instant now,
         CancellationToken cancellationToken)
     {
         // The core has judged by this, and may avoid a node in the hope of the allocation that has just brought it.
@@ -100,6 +105,7 @@ internal sealed class WorkerGroup(
             }
 
             await RetireUnwantedAsync();
+            await RetireUnneededAsync(hasWorkAhead);
 
             // A permanent allocation makes way when its remaining time is too short for the work that waits.
             if (wantedNodes > 0 && _allocations.Count >= options.Max
@@ -110,7 +116,8 @@ internal sealed class WorkerGroup(
             }
 
             await (wasPending ? Task.CompletedTask : RetireUnfitAsync(unfit));
-            AutoscaleAction action = Autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
+            AutoscaleAction action = Autoscaler.Next(
+                wantedNodes, [.. Allocations.OrderBy(one => one.SubmittedAt).Select(one => one.Snapshot)], now);
             await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
 
             // After a failure, one allocation has to begin before more are tried.
@@ -169,9 +176,7 @@ internal sealed class WorkerGroup(
         {
             if (grants.Find(one.Name) is { } grant && (grant.IsOutdatedBy(options) || ++rank > options.Max))
             {
-                await (grant.Began is null ? one.Ending.CancelAsync() : Task.WhenAll(pool.Sessions
-                    .Where(worker => worker.Grant.Id == one.Name)
-                    .Select(worker => pool.RetireAsync(worker, "its group has changed"))));
+                await RetireAsync(one, "its group has changed");
             }
             else
             {
@@ -185,6 +190,33 @@ internal sealed class WorkerGroup(
             pool.Groups.Forget(options.Name);
         }
     }
+
+    // An allocation does not wait out its idle time if its work never came, or if the user's other jobs need its place.
+    private async Task RetireUnneededAsync(bool hasWorkAhead)
+    {
+        _noWorkSince = hasWorkAhead ? null : _noWorkSince ?? Time.GetTimestamp();
+        bool isWorkGone = _noWorkSince is { } since && Time.GetElapsedTime(since) >= s_unneededGrace;
+        foreach (Allocation one in Allocations.Where(
+            one => !one.Use.IsPermanent && !one.IsAwaited && !one.Ending.IsCancellationRequested))
+        {
+            if (isWorkGone && !one.Use.HasWorked)
+            {
+                await RetireAsync(one, "its work no longer exists");
+            }
+            else if (allocator.HasBlockedJobs && one.Stage == PilotStage.Working
+                && WorkersOf(one).All(worker => worker.IsIdleFor(s_unneededGrace)))
+            {
+                await RetireAsync(one, "it was idle while other jobs waited");
+            }
+        }
+    }
+
+    private IEnumerable<WorkerSession> WorkersOf(Allocation one) =>
+        pool.Sessions.Where(worker => worker.Grant.Id == one.Name);
+
+    // One that has begun ends with its last attempts.
+    private Task RetireAsync(Allocation one, string why) => grants.Find(one.Name)?.Began is null
+        ? one.Ending.CancelAsync() : Task.WhenAll(WorkersOf(one).Select(worker => pool.RetireAsync(worker, why)));
 
     // At the limit, an idle allocation that is of no use to the waiting work makes way for one that would be.
     private Task RetireUnfitAsync(UnfitWorkers unfit) =>

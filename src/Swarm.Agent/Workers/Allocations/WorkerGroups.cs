@@ -64,12 +64,14 @@ internal sealed class WorkerGroups(
                     : Task.Delay(s_interval, pool.Time, cancellationToken));
                 await RefreshAsync();
                 Dictionary<string, int> workers = pool.Sessions.CountBy(session => session.Grant.Id).ToDictionary();
+                bool hasWorkAhead =
+                    await reader.QueryAsync((core, _) => core.Queries.Workers.HasWorkAhead, cancellationToken);
                 foreach ((WorkerGroup group, int nodes) in All.Zip(await reader.QueryAsync(Wanted, cancellationToken)))
                 {
                     UnfitWorkers unfit = await reader.QueryAsync(
                         (core, now) => core.Queries.Workers.FindUnfit(options.Id, group.Options.Shape, now),
                         cancellationToken);
-                    await group.StepAsync(nodes, unfit, workers, reader.Now, cancellationToken);
+                    await group.StepAsync(nodes, hasWorkAhead, unfit, workers, reader.Now, cancellationToken);
                 }
             }
         }

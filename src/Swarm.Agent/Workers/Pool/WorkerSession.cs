@@ -67,7 +67,7 @@ internal sealed class WorkerSession(
 
     internal int BusyMilliCores { get; private set; }
 
-    internal bool IsIdleTooLong => Attempts == 0 && time.GetElapsedTime(_changedAt) >= idle;
+    internal bool IsIdleTooLong => IsIdleFor(idle);
 
     /// <summary>How long its job has been suspended since the worker started.</summary>
     internal long SuspendedMicros => Math.Max(_suspendedMicros, SuspendedBeforeMicros);
@@ -78,6 +78,8 @@ internal sealed class WorkerSession(
             - (long)time.GetElapsedTime(_since).TotalMicroseconds);
 
     private long SuspendedBeforeMicros => Math.Clamp(Ready.SuspendedMicros, 0, LinkCodec.MaxMicros);
+
+    internal bool IsIdleFor(TimeSpan span) => Attempts == 0 && time.GetElapsedTime(_changedAt) >= span;
 
     internal void OnSuspended(long totalMicros)
     {

@@ -9,7 +9,7 @@ namespace Swarm.Core.Local.Pilots;
 public sealed class PilotAutoscaler(AutoscaleRules rules)
 {
     private Instant? _wantedSince;
-    private Instant? _idleSince;
+    private Instant? _surplusSince;
     private Instant? _backoffUntil;
     private int _failedStarts;
 
@@ -24,27 +24,26 @@ public sealed class PilotAutoscaler(AutoscaleRules rules)
 
     /// <summary>Computes the next scaling action.</summary>
     /// <param name="wantedMilliCores">The total demand of unassigned activities that a pilot could run.</param>
-    /// <param name="pilots">The current pilots.</param>
+    /// <param name="pilots">The current pilots. Of those that are queued, the last are canceled first.</param>
     /// <param name="now">The current time.</param>
     public AutoscaleAction Next(long wantedMilliCores, IReadOnlyList<PilotSnapshot> pilots, Instant now)
     {
         _wantedSince = wantedMilliCores > 0 ? _wantedSince ?? now : null;
-        _idleSince = wantedMilliCores > 0 ? null : _idleSince ?? now;
+        long needed = (wantedMilliCores + rules.MilliCores - 1) / rules.MilliCores;
+        int coming = pilots.Count(pilot => pilot.Stage != PilotStage.Working);
+        _surplusSince = coming > needed ? _surplusSince ?? now : null;
+        AgentId[] surplus = _surplusSince is { } first && now.Since(first) >= rules.IdleMicros
+            ? [.. pilots.Where(IsSpare).TakeLast((int)(coming - needed)).Select(pilot => pilot.Agent)] : [];
         if (now < _backoffUntil)
         {
-            return AutoscaleAction.None;
+            return new AutoscaleAction(0, 0, surplus);
         }
 
         int permanent = Math.Max(0, rules.Min - pilots.Count(pilot => pilot.IsPermanent));
         bool isWanted = _wantedSince is { } since && now.Since(since) >= rules.ScaleUpDelayMicros;
-        long needed = isWanted ? (wantedMilliCores + rules.MilliCores - 1) / rules.MilliCores : 0;
-        long elastic = needed - permanent - pilots.Count(pilot => pilot.Stage != PilotStage.Working);
+        long elastic = isWanted ? needed - permanent - coming : 0;
         int headroom = Math.Max(0, rules.Max - permanent - pilots.Count);
-        bool isIdle = _idleSince is { } idle && now.Since(idle) >= rules.IdleMicros;
-        return new AutoscaleAction(
-            permanent,
-            (int)Math.Clamp(elastic, 0, headroom),
-            isIdle ? [.. pilots.Where(IsSpare).Select(pilot => pilot.Agent)] : []);
+        return new AutoscaleAction(permanent, (int)Math.Clamp(elastic, 0, headroom), surplus);
     }
 
     private static bool IsSpare(PilotSnapshot pilot) => pilot is { IsPermanent: false, Stage: PilotStage.Queued };

@@ -57,6 +57,18 @@ public sealed class PilotAutoscalerTests
     }
 
     [Fact]
+    public void The_newest_queued_pilots_are_canceled_when_demand_shrinks_also_during_a_backoff()
+    {
+        Add(isPermanent: false, PilotStage.Queued);
+        Add(isPermanent: false, PilotStage.Queued);
+        Add(isPermanent: false, PilotStage.Queued);
+        Assert.Empty(Step(6000, 0).ToCancel);
+        Assert.Empty(Step(1000, 60).ToCancel);
+        _autoscaler.OnEnded(hasWorked: false, At(119));
+        Assert.Equal([_pilots[1].Agent, _pilots[2].Agent], Step(1000, 120).ToCancel);
+    }
+
+    [Fact]
     public void Failed_launches_back_off_exponentially()
     {
         _autoscaler.OnEnded(hasWorked: false, At(0));
