@@ -3,8 +3,10 @@ using System.Text;
 using Swarm.Analysis.Client;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
+using Swarm.Cli.Agent;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
+using Swarm.Plugins;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Insight;
@@ -49,11 +51,13 @@ internal static class StatsCommand
     }
 
     /// <summary>Prints the statistics of a campaign that has been read.</summary>
-    internal static void Write(Options options, CampaignTrace trace, CampaignStatistics stats, CommandContext context)
+    internal static void Write(
+        Options options, CampaignTrace trace, CampaignStatistics stats, CommandContext context,
+        IReadOnlyList<SlurmBill>? bill = null)
     {
         if (options.Csv is null)
         {
-            context.Output.Write(StatsReport.Of(trace, stats, isAbridged: context.Form != OutputForm.Json));
+            context.Output.Write(StatsReport.Of(trace, stats, isAbridged: context.Form != OutputForm.Json, bill ?? []));
             return;
         }
 
@@ -96,7 +100,27 @@ internal static class StatsCommand
         CampaignTrace trace = await client.ReadTraceAsync(options.Campaign, cancellationToken);
         CampaignStatistics stats =
             CampaignStatistics.Of(trace, await client.ReadBaselinesAsync(trace, cancellationToken));
-        Write(options, trace, stats, context);
+        Write(options, trace, stats, context, options.Csv is null ? await ReadBillAsync(trace, cancellationToken) : []);
         return ExitCode.Done;
+    }
+
+    // Empty on a host without Slurm, and at a site without accounting.
+    private static async Task<IReadOnlyList<SlurmBill>> ReadBillAsync(
+        CampaignTrace trace, CancellationToken cancellationToken)
+    {
+        if (!SlurmBill.HasBatchJobs(trace) && !SlurmBill.HasWorkers(trace))
+        {
+            return [];
+        }
+
+        ProcessSpec query = new()
+        {
+            FileName = "env",
+            Arguments = SlurmBill.QueryOf(trace),
+            WorkingDirectory = "/",
+            Environment = new Dictionary<string, string>(),
+        };
+        ProcessResult listing = await new HostProcessRunner().RunAsync(query, cancellationToken);
+        return listing is { End: ProcessEnd.Exited, ExitCode: 0 } ? SlurmBill.Read(trace, listing.OutputTail) : [];
     }
 }

@@ -10,9 +10,10 @@ namespace Swarm.Cli.Insight;
 internal static class StatsReport
 {
     private const int MaxRows = 25;
+    private const string NoBill = "not known: 'sacct' on this host lists none of these jobs for your user";
 
     /// <param name="isAbridged">Whether to cut long tables to their most important rows, for a terminal.</param>
-    internal static Report Of(CampaignTrace trace, CampaignStatistics stats, bool isAbridged)
+    internal static Report Of(CampaignTrace trace, CampaignStatistics stats, bool isAbridged, IReadOnlyList<SlurmBill> bill)
     {
         int max = isAbridged ? MaxRows : int.MaxValue;
         string Title(string title, int count, string table) =>
@@ -55,6 +56,12 @@ internal static class StatsReport
                 new("attempts", "attempts", use => Cell.Of(use.Attempts), IsNumber: true),
                 new("usedCoreHours", "core-h used", use => Cell.Hours(use.UsedCoreHours), IsNumber: true),
                 new("wastedCoreHours", "wasted", use => Cell.Hours(use.WastedCoreHours), IsNumber: true)))
+            .Table("billed", "Billed by Slurm", Grid.Of(
+                bill,
+                new Column<SlurmBill>("kind", "kind", part => Cell.Of(part.Kind)),
+                new("jobs", "jobs", part => Cell.Of(part.Jobs), IsNumber: true),
+                new("coreHours", "core-h", part => Cell.Hours(part.CoreHours), IsNumber: true)))
+            .Lines("", "Billed by Slurm", bill.Count == 0 && SlurmBill.HasBatchJobs(trace) ? [NoBill] : [])
             .Table(
                 "criticalPath",
                 Title("Critical path", path.Count, "critical-path"),

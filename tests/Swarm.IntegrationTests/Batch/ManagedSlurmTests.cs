@@ -1,3 +1,5 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -39,6 +41,12 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
                 is { } paid && paid.StartsWith("lab42|one-job|COMPLETED|", StringComparison.Ordinal)
                 && paid.Contains("gres/gpu=2", StringComparison.Ordinal),
             "sacct lists the job");
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
+        CampaignTrace trace = new CampaignTrace(order.Activity.Campaign.Text, "c", []) { NowMicros = now }
+            .With([new TraceChange(now - 600_000_000, -1, ActivityState.Created)]);
+        SlurmBill bill = Assert.Single(SlurmBill.Read(trace, await Cluster.RunAsync("env", SlurmBill.QueryOf(trace))));
+        string seconds = await Cluster.RunAsync("sacct", "-n", "-P", "-X", "-j", id, "-o", "cputimeraw");
+        Assert.Equal((1, seconds), (bill.Jobs, $"{Math.Round(bill.CoreHours * 3600)}"));
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
