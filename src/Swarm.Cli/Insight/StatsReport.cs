@@ -13,7 +13,8 @@ internal static class StatsReport
     private const string NoBill = "not known: 'sacct' on this host lists none of these jobs for your user";
 
     /// <param name="isAbridged">Whether to cut long tables to their most important rows, for a terminal.</param>
-    internal static Report Of(CampaignTrace trace, CampaignStatistics stats, bool isAbridged, IReadOnlyList<SlurmBill> bill)
+    internal static Report Of(
+        CampaignTrace trace, CampaignStatistics stats, bool isAbridged, IReadOnlyList<SlurmBill> bill)
     {
         int max = isAbridged ? MaxRows : int.MaxValue;
         string Title(string title, int count, string table) =>

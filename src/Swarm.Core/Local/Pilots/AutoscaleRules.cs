@@ -4,7 +4,7 @@ namespace Swarm.Core.Local.Pilots;
 /// <param name="Min">The number of permanent pilots.</param>
 /// <param name="Max">The maximum number of pilots.</param>
 /// <param name="MilliCores">The millicores of each pilot.</param>
-/// <param name="IdleMicros">How long there must be no demand before queued pilots are canceled.</param>
+/// <param name="IdleMicros">How long queued pilots must exceed the demand before the surplus is canceled.</param>
 public sealed record AutoscaleRules(int Min, int Max, int MilliCores, long IdleMicros)
 {
     /// <summary>How long unassigned work must wait before more pilots are launched. Default 2 s.</summary>
