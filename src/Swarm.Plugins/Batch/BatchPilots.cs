@@ -11,7 +11,7 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
     private readonly ConcurrentDictionary<string, JobRequirements> _queued = [];
 
     /// <summary>
-    /// The reasons of the activities' jobs that wait for the user's limit on submitted jobs, by name. They are listed
+    /// Why the batch system does not yet accept some activities' jobs, by name, as at a user's limit. They are listed
     /// as queued, so that an idle allocation can make room.
     /// </summary>
     internal ConcurrentDictionary<string, string> Refused { get; } = [];
