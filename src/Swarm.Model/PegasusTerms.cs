@@ -6,6 +6,11 @@ namespace Swarm.Model;
 /// <summary>Rewrites advice that names calls of the SDK, for the author of a Pegasus workflow.</summary>
 internal static partial class PegasusTerms
 {
+    /// <summary>The property that lists what a generated sub-workflow may read.</summary>
+    internal const string GeneratedReads = "swarm.generated.reads";
+
+    private const string SiteVariable = "PEGASUS_SITE";
+
     /// <summary>The metadata that marks a campaign as an imported Pegasus workflow.</summary>
     internal static KeyValuePair<string, string> Mark => new("imported-from", "pegasus");
 
@@ -17,12 +22,19 @@ internal static partial class PegasusTerms
     /// <summary>What follows the message that no agent has the plugin of a batch site's job; otherwise empty.</summary>
     internal static string RemedyForPlugin(CampaignGraph graph, ActivitySpec job) =>
         !ApplyTo(graph) || job.Plugin is not ("slurm" or "htcondor" or "lsf" or "pbs" or "flux") ? ""
-            : "; to let agents run the site's jobs themselves, add 'swarm.plugin."
-                + Printable.Of(job.Environment.GetValueOrDefault("PEGASUS_SITE", "SITE"), 60)
-                + " = shell' to ~/.pegasusrc and plan again";
+            : "; to let agents run the site's jobs themselves, "
+                + (job.Environment.TryGetValue(SiteVariable, out string? site)
+                    ? $"add 'swarm.plugin.{Printable.Of(site, 60)} = shell' to ~/.pegasusrc"
+                    : $"change '{job.Plugin}' to 'shell' in the site's swarm.plugin property")
+                + " and plan again";
+
+    /// <summary>The variable that names a job's site, for an activity that works on its behalf.</summary>
+    internal static IReadOnlyDictionary<string, string> SiteOf(ActivitySpec job) =>
+        job.Environment.Where(one => one.Key == SiteVariable).ToDictionary();
 
     internal static string Translate(string text) => SdkCall().Replace(
-        Example().Replace(text, ""),
+        DataBounds().Replace(
+            WithoutCounterpart().Replace(text, ""), $"add its folder to the property {GeneratedReads} and plan again"),
         call => TermFor(call.Groups[1].Value, call.Groups[2].Value) is { } term
             ? (call.Groups[3].Success ? term + ", " : term) : call.Value);
 
@@ -42,6 +54,9 @@ internal static partial class PegasusTerms
         "Limit" => "dagman.CATEGORY.maxjobs",
         "FailsOn" => "pegasus.exitcode.failuremsg",
         "On" => "site",
+        "StayAtSite" => "--site",
+        "Container" => $"image: {arguments}",
+        "With" when arguments.Split(", ", 2) is ["\"flags\"", var flags] => $"pegasus.glite.arguments={flags}",
         "Needs" when arguments.Contains(':', StringComparison.Ordinal) => Resource().Replace(
             arguments, one => $"pegasus.{one.Groups[1]}{(one.Groups[2].Length > 0 ? "=" + one.Groups[2] : "")}")
             .Replace("iB", "B", StringComparison.Ordinal),
@@ -53,8 +68,15 @@ internal static partial class PegasusTerms
 
     private static long Minutes(long count, string unit) => unit == "Minutes" ? count : (count + 59) / 60;
 
-    [GeneratedRegex("""(?<=\.Writable\(\)), as in \.Reads\("reads\.gz"\.Writable\(\)\)""")]
-    private static partial Regex Example();
+    // The clauses about what no profile or property can do.
+    [GeneratedRegex(
+        """(?<=\.Writable\(\)), as in \.Reads\("reads\.gz"\.Writable\(\)\)"""
+        + @"|, which \.ReadOnly\(\) can avoid|; \.WaitsUpTo\(…\) allows a longer wait"
+        + @"|, or override it in a profile \(--profile\)")]
+    private static partial Regex WithoutCounterpart();
+
+    [GeneratedRegex("add it or its folder to Data in the bounds of '[^']*'")]
+    private static partial Regex DataBounds();
 
     [GeneratedRegex("""(\w+): "?…?([\w.]*)["]?""")]
     private static partial Regex Resource();

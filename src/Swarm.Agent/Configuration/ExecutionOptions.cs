@@ -79,7 +79,7 @@ public sealed record ExecutionOptions
 
     /// <summary>
     /// The container runtime, podman or apptainer, followed by its global options, for example to choose a store or an
-    /// OCI runtime. Default: podman, or apptainer where podman does not work.
+    /// OCI runtime. Default: podman, or apptainer for a SIF image and where podman does not work.
     /// </summary>
     public IReadOnlyList<string> Containers { get; init; } = [];
 

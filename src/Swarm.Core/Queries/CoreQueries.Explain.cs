@@ -145,7 +145,8 @@ public sealed partial class CoreQueries
             yield return StatusNote.Of(
                 $"activities of its kind used up to {_state.LearnedOf(campaign, index)!.HighMemoryBytes >> 20} "
                 + $"MiB, more than {string.Join(", ", small.Select(member => member.Agent))} can offer; "
-                + "a memory request in .Needs overrides this");
+                + $"a memory request in {(PegasusTerms.ApplyTo(campaign.Graph) ? "pegasus.memory" : ".Needs")} "
+                + "overrides this");
             eligible = [.. eligible.Except(small)];
         }
 

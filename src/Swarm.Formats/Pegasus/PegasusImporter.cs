@@ -17,6 +17,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     private readonly Diagnostics _diagnostics = new();
     private Property[] _properties = [];
 
+    /// <summary>
+    /// Chooses the submit directory and the log in it, from the campaign's name and the properties; null for none.
+    /// </summary>
+    internal Func<string, Func<string, string?>, (string Folder, string Log)>? ChooseSubmitFolder { get; init; }
+
     /// <summary>The chosen sites and the skipped jobs, in words.</summary>
     internal IEnumerable<string> Decisions { get; private set; } = [];
 
@@ -145,8 +150,13 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             return null;
         }
 
+        (string Folder, string Log)? submit = ChooseSubmitFolder?.Invoke(
+            ActivityList.Fit(workflow.Name), key => Array.FindLast(properties, one => one.Key == key)?.Value);
         context.Options = options with
         {
+            SubmitFolder = submit?.Folder,
+            WorkflowLog = submit?.Log,
+            GeneratedRoots = GeneratedReads.Of(properties, _diagnostics),
             Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)),
             Plugins = BatchMapping.PluginsOf(properties, _diagnostics),
             Run = options.FollowsPlanner ? id.Text : null,

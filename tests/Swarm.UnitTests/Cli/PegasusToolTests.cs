@@ -33,6 +33,43 @@ public sealed class PegasusToolTests : IDisposable
         Assert.Contains(message, await RunAsync(1, ["exec", "--", "plan", .. words.Split(' ')]));
 
     [Fact]
+    public async Task A_hook_has_the_variables_of_Pegasus()
+    {
+        StoredPlan plan = await PlanAsync("hooks: {shell: [{_on: error, cmd: tell}]}\njobs: [{id: a, name: tool}]");
+
+        ActivitySpec hook = plan.Campaign.Restore(_ => null).Activities.Single(one => one.Hook is not null);
+
+        Assert.Equal(
+            new Dictionary<string, string>
+            {
+                ["PEGASUS_EVENT"] = "error",
+                ["PEGASUS_EVENT_TIMESTAMP"] = "86400",
+                ["PEGASUS_EVENT_TIMESTAMP_ISO"] = "1970-01-02T00:00:00+00:00",
+                ["PEGASUS_STATUS"] = "1",
+                ["PEGASUS_JOBID"] = plan.Braindump["wf_uuid"],
+                ["PEGASUS_WF_UUID"] = plan.Braindump["wf_uuid"],
+                ["PEGASUS_WFID"] = "test-0",
+                ["PEGASUS_SUBMIT_DIR"] = plan.Braindump["submit_dir"],
+                ["PEGASUS_STDOUT"] = $"{plan.Braindump["submit_dir"]}/test-0.dag.dagman.out",
+            },
+            PegasusHookTime.AddTo(hook, 86_400_500_000).Environment);
+    }
+
+    [Fact]
+    public void A_failed_hook_is_counted_and_named_but_the_workflow_succeeds()
+    {
+        Swarm.Sdk.CampaignEvent hook = new(
+            1, default, "on_success_workflow", ActivityState.Failed, 1, "a", ErrorCode.ExitCode, "exit code 2",
+            RunFigures.None);
+
+        RunState state = new RunState(Guid.Empty, "w", JobCounts.Of(2)).Succeeded([hook]);
+
+        Assert.Equal((RunPhase.Success, 2, 1), (state.Phase, state.Jobs.Succeeded, state.Jobs.Failed));
+        Assert.Equal(["the hook 'on_success_workflow' failed: exit code 2"], state.Warnings);
+        Assert.Matches(" 3( +0){6}\n.*STATUS 0", DagmanLog.Of(state, default));
+    }
+
+    [Fact]
     public async Task A_plan_keeps_its_variables_except_secrets()
     {
         (_folder.Variables["SAMPLE"], _folder.Variables["API_TOKEN"]) = ("liver", "sesame");

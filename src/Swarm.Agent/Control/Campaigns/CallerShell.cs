@@ -30,8 +30,10 @@ internal sealed class CallerShell(AgentOptions options, CampaignPaths paths)
         ];
         return dropped.Length == 0 ? [] :
         [
-            $"activities do not inherit {string.Join(", ", dropped)} from this shell; set their threads with "
-                + $".Needs(cores: N) or .Env(\"{dropped[0]}\", ...)",
+            PegasusTerms.For(
+                graph,
+                $"activities do not inherit {string.Join(", ", dropped)} from this shell; set their threads with "
+                + $".Needs(cores: N) or .Env(\"{dropped[0]}\", ...)"),
         ];
     }
 }

@@ -37,7 +37,7 @@ internal static class Unplaceable
                 && (FindUnreachableInput(spec, queries) ?? GetRefusals(graph, owner, spec, queries, awaited))
                     is { } problem)
             {
-                problems.Add($"'{Printable.Of(spec.Name, 60)}': {problem}");
+                problems.Add($"'{Printable.Of(spec.Name, 60)}': {PegasusTerms.For(graph, problem)}");
             }
         }
 

@@ -109,12 +109,13 @@ internal abstract class Container(
     /// <summary>Whether a variable has the image's value, whatever the activity sets.</summary>
     internal static bool IsDefinedByImage(string variable) => s_imageVariables.Contains(variable);
 
-    /// <summary>Creates a container with the configured runtime, or else the one that this host has.</summary>
+    /// <summary>Creates a container with the configured runtime, or else one of this host for its image.</summary>
     internal static async ValueTask<Container> ChooseAsync(
         ProcessRunner runner, InputLayout inputs, StagedInput image, CancellationToken cancellationToken)
     {
+        string? file = image.Paths is [var only] ? only : null;
         IReadOnlyList<string> command = runner.Options.Containers is { Count: > 0 } named ? named
-            : [await ContainerChoice.OfAsync(runner, RunEnvironment.Read(runner.Options, []), cancellationToken)];
+            : [await ContainerChoice.OfAsync(runner, RunEnvironment.Read(runner.Options, []), file, cancellationToken)];
         return Path.GetFileName(command[0]) is ContainerChoice.Apptainer or ContainerChoice.Singularity
             ? new Apptainer(runner, command, inputs, image)
             : new Podman(runner, command, inputs, image);
@@ -175,6 +176,12 @@ internal abstract class Container(
         if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
         {
             return "its image is not a single file; use an archive from 'podman save' or 'tar'";
+        }
+
+        if (this is Podman && ContainerChoice.IsSif(ImagePath))
+        {
+            return $"its image is a SIF file, which {Command[0]} cannot run; install Apptainer on this host, and let "
+                + "execution.containers name it or nothing";
         }
 
         // A local file is staged without a digest.

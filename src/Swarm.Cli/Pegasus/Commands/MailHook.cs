@@ -31,6 +31,8 @@ internal static class MailHook
           *) verb=show ;;
         esac
 
+        job=$PEGASUS_JOBID
+        [ "$job" != "$PEGASUS_WF_UUID" ] || job=
         PATH=$PATH:/usr/sbin
         if ! command -v sendmail >/dev/null; then
           echo "$(uname -n) has no sendmail; set the property swarm.site.local to an agent that has it" >&2
@@ -39,7 +41,7 @@ internal static class MailHook
         {
           [ -z "$from" ] || printf 'From: %s\n' "$from"
           printf '%s\n' "To: ${to:-$(id -un)}" \
-            "Subject: Workflow $SWARM_HOOK_CAMPAIGN${PEGASUS_JOBID:+, job $PEGASUS_JOBID}: $PEGASUS_EVENT" "" \
+            "Subject: Workflow $SWARM_HOOK_CAMPAIGN${job:+, job $job}: $PEGASUS_EVENT" "" \
             "Campaign: $SWARM_CAMPAIGN" "Event: $PEGASUS_EVENT"
           [ -z "$SWARM_HOOK_ACTIVITY" ] || printf 'Job: %s\n' "$SWARM_HOOK_ACTIVITY"
           [ -z "$verb" ] || printf 'For the report, run %s, or: swarm campaign %s\n' "$report" "$verb $SWARM_CAMPAIGN"

@@ -14,6 +14,7 @@ namespace Swarm.Cli.Pegasus.Commands;
 internal sealed class PlanTool(ToolArguments given, CommandContext context)
 {
     private readonly Dictionary<string, string?> _variables = [];
+    private readonly Guid _uuid = Guid.NewGuid();
     private readonly SubmitLayout _layout = new(given);
     private readonly string _file = Path.GetFullPath(given.Operand ?? given.Value("dax") ?? "workflow.yml");
 
@@ -58,23 +59,9 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        PegasusImporter importer = new(ReadOptions(), name => _variables[name] = context.Variable(name));
-        FrozenCampaign frozen;
-        SubmitFolder folder;
-        OutputPlan outputs;
-        try
-        {
-            frozen = importer.Import(_file, CampaignId.New(), cancellationToken);
-            (folder, outputs) = CreateFolders(frozen.Graph.Name, importer.Outputs!);
-        }
-        finally
-        {
-            PegasusImport.Report(importer, "-v", context);
-        }
-
-        RunState state = new(
-            Guid.NewGuid(), ActivityList.Fit(given.Value("basename") ?? frozen.Graph.Name + "-0"),
-            JobCounts.Of(frozen.Graph.Activities.Count));
+        (PegasusImporter importer, FrozenCampaign frozen, SubmitFolder folder, OutputPlan outputs) =
+            Plan(cancellationToken);
+        RunState state = new(_uuid, BaseNameOf(frozen.Graph.Name), JobCounts.Of(frozen.Graph.Activities.Count));
         Dictionary<string, string> braindump = new(Braindump.Of(folder, state, context))
         {
             ["dax"] = _file,
@@ -109,6 +96,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
         return new PegasusOptions
         {
             FollowsPlanner = true,
+            Uuid = $"{_uuid}",
             DefersMissingFiles = true,
             CurrentFolder = Environment.CurrentDirectory,
             VariableNames = [.. Environment.GetEnvironmentVariables().Keys.Cast<string>()],
@@ -134,25 +122,57 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
         ? Path.GetFullPath(path)
         : throw new FormatException($"--{option}: there is no folder '{Printable.Of(path, 300)}'. Correct the path."));
 
-    private (SubmitFolder, OutputPlan) CreateFolders(string name, OutputPlanner planner)
+    private string BaseNameOf(string name) => ActivityList.Fit(given.Value("basename") ?? name + "-0");
+
+    // The hooks name the submit directory, so the import is repeated if another planner has just taken its number.
+    private (PegasusImporter, FrozenCampaign, SubmitFolder, OutputPlan) Plan(CancellationToken cancellationToken)
     {
-        bool usesTime = "true".Equals(planner.Property("pegasus.dir.useTimestamp"), StringComparison.OrdinalIgnoreCase);
+        SubmitFolder? folder = null;
         while (true)
         {
-            SubmitFolder folder = _layout.Choose(name, usesTime ? Braindump.Timestamp(context.Time) : null);
-            string relative = given.Value("relative-dir") ?? Path.GetRelativePath(_layout.Base, folder.Path);
-            OutputPlan outputs = planner.Plan(new OutputOptions(_layout.DefaultStorage, relative)
+            PegasusImporter importer = new(ReadOptions(), name => _variables[name] = context.Variable(name))
             {
-                Sites = given.List("output-sites"),
-                Folder = given.Value("output-dir"),
-                Map = given.Value("output-map"),
-            });
-            outputs.CreateFolders();
-            if (_layout.TryCreate(folder))
+                ChooseSubmitFolder = Choose,
+            };
+            bool isTaken = false;
+            try
             {
-                return (folder, outputs);
+                FrozenCampaign frozen = importer.Import(_file, CampaignId.New(), cancellationToken);
+                OutputPlan outputs = CreateOutputFolders(folder!, importer.Outputs!);
+                isTaken = !_layout.TryCreate(folder!);
+                if (!isTaken)
+                {
+                    return (importer, frozen, folder!, outputs);
+                }
+            }
+            finally
+            {
+                if (!isTaken)
+                {
+                    PegasusImport.Report(importer, "-v", context);
+                }
             }
         }
+
+        (string, string) Choose(string name, Func<string, string?> property)
+        {
+            bool usesTime = "true".Equals(property("pegasus.dir.useTimestamp"), StringComparison.OrdinalIgnoreCase);
+            folder = _layout.Choose(name, usesTime ? Braindump.Timestamp(context.Time) : null);
+            return (folder.Path, folder.In(BaseNameOf(name) + DagmanLog.Suffix));
+        }
+    }
+
+    private OutputPlan CreateOutputFolders(SubmitFolder folder, OutputPlanner planner)
+    {
+        string relative = given.Value("relative-dir") ?? Path.GetRelativePath(_layout.Base, folder.Path);
+        OutputPlan outputs = planner.Plan(new OutputOptions(_layout.DefaultStorage, relative)
+        {
+            Sites = given.List("output-sites"),
+            Folder = given.Value("output-dir"),
+            Map = given.Value("output-map"),
+        });
+        outputs.CreateFolders();
+        return outputs;
     }
 
     private async Task StoreAsync(

@@ -9,7 +9,9 @@ internal static class DagmanLog
 
     internal static string Of(RunState state, DateTimeOffset now)
     {
-        JobCounts jobs = state.Jobs;
+        // The API would take a failed hook for a failed workflow.
+        JobCounts jobs = state.Phase == RunPhase.Success
+            ? state.Jobs with { Succeeded = state.Jobs.Total, Failed = 0 } : state.Jobs;
         int status = state.Phase == RunPhase.Failure ? 1 : 0;
         bool isRunning = state.Phase == RunPhase.Running;
 

@@ -86,7 +86,7 @@ internal sealed class RunMonitor(SubmitFolder folder, CommandContext context)
         return summary.State switch
         {
             ActivityState.Completed =>
-                ended with { Phase = RunPhase.Success, Jobs = new(ended.Jobs.Total, 0, 0, ended.Jobs.Total, 0) },
+                ended.Succeeded([.. _latest.Values.Where(change => change.State == ActivityState.Failed)]),
             ActivityState.Canceled => ended with { Phase = RunPhase.Failure, Problem = "The workflow was removed." },
             _ => ended with { Phase = RunPhase.Failure },
         };

@@ -1,3 +1,5 @@
+using Swarm.Sdk;
+
 namespace Swarm.Cli.Pegasus.Runs;
 
 /// <summary>The progress of a planned workflow.</summary>
@@ -6,6 +8,8 @@ namespace Swarm.Cli.Pegasus.Runs;
 /// <param name="Jobs">Its jobs by state.</param>
 internal sealed record RunState(Guid Uuid, string Name, JobCounts Jobs)
 {
+    private const int MaxNamedHooks = 5;
+
     public RunPhase Phase { get; init; }
 
     /// <summary>The ids of its campaigns. Each resumes the one before it.</summary>
@@ -31,7 +35,7 @@ internal sealed record RunState(Guid Uuid, string Name, JobCounts Jobs)
     /// <summary>Why it failed, if the reason is not a job's failure.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>What the user should know about the saved outputs.</summary>
+    /// <summary>What the user should know about the saved outputs and the hooks.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The state after a failure outside the jobs, which counts as that of the job for the outputs.</summary>
@@ -41,6 +45,19 @@ internal sealed record RunState(Guid Uuid, string Name, JobCounts Jobs)
         Problem = problem,
         Running = [],
         Jobs = Jobs with { Ready = 0, Queued = 0, Failed = Jobs.Failed + 1 },
+    };
+
+    /// <summary>The state after a success. Only hooks can have failed, and they do not fail the workflow.</summary>
+    internal RunState Succeeded(IReadOnlyList<CampaignEvent> failedHooks) => this with
+    {
+        Phase = RunPhase.Success,
+        Jobs = new(Jobs.Total, 0, 0, Jobs.Total - failedHooks.Count, failedHooks.Count),
+        Warnings =
+        [
+            .. Warnings,
+            .. failedHooks.OrderBy(hook => hook.Number).Take(MaxNamedHooks)
+                .Select(hook => $"the hook '{hook.Activity}' failed: {hook.Message.ReplaceLineEndings(" ")}"),
+        ],
     };
 
     /// <summary>An activity that an agent is running.</summary>

@@ -261,6 +261,7 @@ internal sealed partial class CampaignRecord
         }
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
+        spec = PegasusHookTime.AddTo(spec, Activities[index].ReadyMicros);
         spec = TriggerTime.AddTo(Graph, WebhookFacts.AddTo(this, spec));
         spec = MissingInputs.Without(this, index, spec);
 

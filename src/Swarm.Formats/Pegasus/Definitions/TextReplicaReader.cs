@@ -28,7 +28,7 @@ internal static partial class TextReplicaReader
                     at,
                     "this is neither YAML nor an entry of a text replica catalog",
                     line.EndsWith('{')
-                        ? "convert a text transformation catalog to YAML with pegasus-tc-converter"
+                        ? "if it is a text transformation catalog, " + OlderCatalogs.ConvertTransformations
                         : "write LFN PFN site=\"NAME\", with quotes around names that contain blanks");
                 return;
             }

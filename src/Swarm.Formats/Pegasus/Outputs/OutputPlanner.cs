@@ -8,9 +8,6 @@ namespace Swarm.Formats.Pegasus.Outputs;
 /// <summary>Finds the places of the outputs of an imported workflow and its sub-workflows.</summary>
 internal sealed class OutputPlanner(ImportContext context, WorkflowScope root)
 {
-    /// <summary>The value of one of the workflow's properties; null if it is not set.</summary>
-    internal string? Property(string key) => root.Catalogs.Properties.GetValueOrDefault(key)?.Value;
-
     /// <exception cref="CampaignInvalidException">A place is unknown, or is not on this machine.</exception>
     internal OutputPlan Plan(OutputOptions options)
     {

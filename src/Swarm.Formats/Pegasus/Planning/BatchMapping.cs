@@ -41,7 +41,7 @@ internal sealed class BatchMapping(ImportContext context)
         string plugin = context.Options.Plugins?.GetValueOrDefault(site) ?? Choose(system, profiles, site);
         if (system is not (null or HTCondor) && (context.Options.FollowsPlanner || plugin != Shell))
         {
-            activity = ByTasks(activity, profiles, plugin);
+            activity = ByTasks(activity, WithKnownMemory(profiles, system, plugin, site), plugin);
         }
 
         if (plugin == Shell)
@@ -110,6 +110,25 @@ internal sealed class BatchMapping(ImportContext context)
             activity.Options),
     };
 
+    // Swarm does not know whether another batch system counts memory for each core, and a guess may give terabytes.
+    private Profiles WithKnownMemory(Profiles profiles, string system, string plugin, string site)
+    {
+        if (plugin != Shell || Plugins.Contains(system) || profiles.TotalMemoryBytes is not null
+            || profiles.MemoryBytes is not { } bytes || !(profiles.MilliCores > 1000))
+        {
+            return profiles;
+        }
+
+        context.Diagnostics.Caution(
+            PositionOfSystem(profiles),
+            $"agents run the jobs of {Diagnostics.Quote(site)}, so 'pegasus.memory' limits a whole job and not each "
+            + "core; 'globus.totalmemory' sets another limit");
+        return profiles with { TotalMemoryBytes = bytes };
+    }
+
+    private static Position PositionOfSystem(Profiles profiles) =>
+        (profiles.Settings.GetValueOrDefault("condor.grid_resource") ?? profiles.Settings["pegasus.style"]).At;
+
     private string Choose(string? system, Profiles profiles, string site)
     {
         if (profiles.Has("condor.universe", "local") || profiles.Has("condor.universe", "scheduler"))
@@ -124,8 +143,7 @@ internal sealed class BatchMapping(ImportContext context)
             return isPool && context.Options.HasHTCondor && !context.Options.Sites.ContainsKey(site) ? HTCondor : Shell;
         }
 
-        Position at =
-            (profiles.Settings.GetValueOrDefault("condor.grid_resource") ?? profiles.Settings["pegasus.style"]).At;
+        Position at = PositionOfSystem(profiles);
         if (!context.Options.FollowsPlanner)
         {
             context.Diagnostics.Warn(

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
@@ -55,6 +56,7 @@ internal sealed partial class CatalogAssembler(ImportContext context)
         (CatalogProperty().Match(property.Key) is { Success: true } catalog && (catalog.Groups[2].Success
             || property.Value.ToLowerInvariant() is "yaml" or "file" or "simplefile" or "regex" or "directory"))
         || HostedCatalogFinder.Reads(property.Key)
+        || property.Key == PegasusTerms.GeneratedReads
         || property.Key.StartsWith(SiteSelector.MappingPrefix, StringComparison.Ordinal)
         || property.Key.StartsWith(BatchMapping.PluginPrefix, StringComparison.Ordinal)
         || (context.Options.FollowsPlanner && property.Key.StartsWith("pegasus.dir.storage", StringComparison.Ordinal));

@@ -34,6 +34,8 @@ internal sealed class CatalogFinder(
                     .SelectMany(name => context.Options.PathsOf(name, folder)).Where(File.Exists).Take(1)),
         ];
 
+        WarnOfOlderFiles();
+
         // Without the planner, the current folder may have nothing to do with the workflow.
         IEnumerable<Catalog> files = context.Options.FollowsPlanner
             ? NamedFiles(isFallback: false).Concat(NamedFiles(isFallback: true)).Concat(defaults)
@@ -59,6 +61,20 @@ internal sealed class CatalogFinder(
         }
 
         return catalog;
+    }
+
+    // Pegasus reads these where there is no YAML file.
+    private void WarnOfOlderFiles()
+    {
+        foreach ((string kind, string file, string remedy) in OlderCatalogs.Defaults)
+        {
+            if (Named($"{kind}.file") is null && !context.Options.PathsOf($"{kind}s.yml", folder).Any(File.Exists)
+                && context.Options.PathsOf(file, folder).FirstOrDefault(File.Exists) is { } path)
+            {
+                context.Diagnostics.Caution(
+                    new Position(SourceFile.Shown(path), 0), $"this catalog of Pegasus 4 is not read; {remedy}");
+            }
+        }
     }
 
     private Property? Named(string key) => properties.GetValueOrDefault("pegasus.catalog." + key);

@@ -51,10 +51,11 @@ internal sealed partial record CatalogSet(
     }
 
     /// <summary>The transformation of this name, or else one where either name has no version.</summary>
-    internal Transformation? FindTransformation(TransformationName name) =>
-        Named(name.Name).FirstOrDefault(one => one.Name == name)
-        ?? Named(name.Name).FirstOrDefault(
-            one => one.Name.Namespace == name.Namespace && (one.Name.Version is null || name.Version is null));
+    /// <remarks>An entry without sites names no program, so it comes last.</remarks>
+    internal Transformation? FindTransformation(TransformationName name) => Named(name.Name)
+        .Where(one => one.Name.Namespace == name.Namespace
+            && (one.Name == name || one.Name.Version is null || name.Version is null))
+        .OrderBy(one => (one.Sites.Count == 0, one.Name != name)).FirstOrDefault();
 
     /// <summary>The same from the first catalog that has it for one of these sites, if any does.</summary>
     internal Transformation? FindTransformation(TransformationName name, IReadOnlyList<string> sites) =>

@@ -57,6 +57,7 @@ internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> j
             Name = name,
             Plugin = first.Plugin,
             Arguments = [script],
+            Environment = PegasusTerms.SiteOf(first),
             Options = OptionsOf(first).Append(new(Sdk.Campaign.ShellOption, "/bin/sh")).ToDictionary(),
             Inputs = [.. _inputs.Values, .. first.Inputs.Where(input => input.Ref == CommonOptions.ImageOf(first))],
             Outputs = [.. outputs.Select(output => output.Ref)],

@@ -40,6 +40,13 @@ internal sealed class DocumentLoader(
             return catalog;
         }
 
+        if (text.AsSpan().TrimStart().StartsWith('<'))
+        {
+            diagnostics.Error(file.At(1), "this is an XML site catalog of Pegasus 4", OlderCatalogs.ConvertSites);
+            HasFailed = true;
+            return catalog;
+        }
+
         YamlSection? root = text is null ? null : new YamlReader(file, variables, cancellationToken).Read(text);
         HasFailed |= root is null;
         if (root is not null && CatalogReader.IsCatalog(root))

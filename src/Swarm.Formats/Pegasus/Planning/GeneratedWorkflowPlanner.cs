@@ -34,7 +34,8 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
         ];
         RequireInputs(job, staged);
         HashSet<string> data = [.. Reachable(links).SelectMany(source => source.Mirrors.Prepend(source.Ref))
-            .Where(reference => reference is not DataRef.Output).Select(TextOf)];
+            .Where(reference => reference is not DataRef.Output).Concat(GeneratedReads.ReferencesOf(context.Options))
+            .Select(TextOf)];
         Inheritance inheritance = new()
         {
             Job = job with { Annotations = Annotations.None },

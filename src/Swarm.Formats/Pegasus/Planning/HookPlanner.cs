@@ -33,29 +33,35 @@ internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
             WarnOfMissingProgram(hook);
             foreach ((_, HookEvent on, string name) in s_events.Where(one => hook.On.HasFlag(one.Flag)))
             {
-                Dictionary<string, string> environment = new() { ["PEGASUS_EVENT"] = name };
-                if (on != HookEvent.Start)
-                {
-                    environment["PEGASUS_STATUS"] = on == HookEvent.Success ? "0" : "1";
-                }
-
-                if (target is not null)
-                {
-                    environment["PEGASUS_JOBID"] = target;
-                }
-
                 string wanted = $"on_{name}{(index > 0 ? index + 1 : "")}_{target ?? "workflow"}";
                 context.Activities.Specs.Add(WithCommand(hook, new ActivitySpec
                 {
                     Name = context.Activities.Reserve(wanted, hook.At),
                     Plugin = "shell",
-                    Environment = environment,
+                    Environment = VariablesOf(on, name, target),
                     Resources = s_needs,
                     Placement = context.Options.Sites.GetValueOrDefault(PhysicalFile.LocalSite, Placement.Anywhere),
                     Hook = new ActivityHook(on, target),
                 }));
             }
         }
+    }
+
+    // PegasusHookTime adds the time of the event when the hook runs.
+    private Dictionary<string, string> VariablesOf(HookEvent on, string eventName, string? target)
+    {
+        PegasusOptions options = context.Options;
+        (string Name, string? Value)[] variables =
+        [
+            (PegasusHookTime.EventVariable, eventName),
+            ("PEGASUS_STATUS", on switch { HookEvent.Start => null, HookEvent.Success => "0", _ => "1" }),
+            ("PEGASUS_JOBID", target ?? options.Uuid),
+            ("PEGASUS_WFID", scope.Workflow.Name + "-0"),
+            ("PEGASUS_WF_UUID", options.Uuid),
+            ("PEGASUS_SUBMIT_DIR", options.SubmitFolder ?? (context.IsGenerated ? null : Folder)),
+            ("PEGASUS_STDOUT", target is null ? options.WorkflowLog : null),
+        ];
+        return variables.Where(one => one.Value is not null).ToDictionary(one => one.Name, one => one.Value!);
     }
 
     private static bool SendsMail(string path) => path.EndsWith(MailProgram, StringComparison.Ordinal);

@@ -22,8 +22,9 @@ internal sealed class InheritedFiles(
     public DataRef? Add(string fullPath, string name, out string problem)
     {
         DataRef? found = bundled.GetValueOrDefault(fullPath);
-        problem =
-            found is null ? "was not sent with the campaign, because no catalog of the outer workflow has it" : "";
+        problem = found is not null ? ""
+            : "was not sent with the campaign, because no catalog of the outer workflow has it (if the agents have "
+                + $"it, add its folder to the property {PegasusTerms.GeneratedReads})";
         return found;
     }
 

@@ -136,7 +136,10 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         activity = program.HasContainer ? activity with { Options = program.ContainerOptions() } : activity;
         activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
         activity = ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
-        return _setup.WithVariables(activity, program.Site, annotations.Profiles);
+
+        // A private working directory has no path before the job starts.
+        string folder = isShared ? _shared.FolderOf(program.Site) : ".";
+        return _setup.WithVariables(activity, program.Site, annotations.Profiles, folder);
     }
 
     // A job may also list a program among its inputs.

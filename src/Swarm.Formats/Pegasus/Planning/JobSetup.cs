@@ -56,7 +56,11 @@ internal sealed class JobSetup(ImportContext context, WorkflowScope scope)
     }
 
     /// <summary>The activity with the variables that Pegasus sets.</summary>
-    internal ActivitySpec WithVariables(ActivitySpec activity, string site, Profiles profiles)
+    /// <param name="activity">The job's activity.</param>
+    /// <param name="site">Its site.</param>
+    /// <param name="profiles">Its profiles.</param>
+    /// <param name="folder">The folder in which its program starts.</param>
+    internal ActivitySpec WithVariables(ActivitySpec activity, string site, Profiles profiles, string folder)
     {
         if (!context.Options.FollowsPlanner)
         {
@@ -68,6 +72,9 @@ internal sealed class JobSetup(ImportContext context, WorkflowScope scope)
             ("WF_LABEL", scope.Workflow.Name), ("DAG_JOB_ID", activity.Name), ("SITE", site),
             ("CORES", profiles.MilliCores / 1000), ("MEMORY", profiles.MemoryBytes >> 20), ("GPUS", profiles.Gpus),
             ("NODES", profiles.Count("pegasus.nodes")), ("PPN", profiles.Count("pegasus.ppn")),
+            ("RUNTIME", (long?)(profiles.WallTime ?? profiles.Runtime)?.TotalSeconds),
+            ("QUEUE", profiles.Text("pegasus.queue")), ("PROJECT", profiles.Text("pegasus.project")?.Trim('"')),
+            ("WF_UUID", context.Options.Uuid), ("SCRATCH_DIR", folder),
         ];
         return activity with
         {

@@ -71,6 +71,18 @@ internal sealed record PegasusOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool KeepsScratch { get; init; }
 
+    /// <summary>The workflow's id in <c>braindump.yml</c>; null without a submit directory.</summary>
+    public string? Uuid { get; init; }
+
+    /// <summary>The submit directory; null for none.</summary>
+    public string? SubmitFolder { get; init; }
+
+    /// <summary>The workflow's log in that directory; null for none.</summary>
+    public string? WorkflowLog { get; init; }
+
+    /// <summary>The folders and URLs of <see cref="GeneratedReads"/>; null for none.</summary>
+    public IReadOnlyList<string>? GeneratedRoots { get; init; }
+
     /// <summary>Local archives by the name of a container or the URL of its image.</summary>
     public IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

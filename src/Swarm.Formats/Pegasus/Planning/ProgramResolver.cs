@@ -113,7 +113,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             at,
             $"the program {Diagnostics.Quote(name.ToString())} is in no transformation catalog",
             (other is not null ? $"did you mean {Diagnostics.Quote(other)}? Otherwise "
-                : Diagnostics.Suggest(name.Name, catalogs.Catalogs.SelectMany(one => one.Transformations.Keys)))
+                : Diagnostics.Suggest(
+                    name.Name, catalogs.Catalogs.SelectMany(one => one.Transformations.Keys).Except([name.Name])))
             + "add it with a site, or put it into the folder 'transformations'");
     }
 

@@ -100,6 +100,7 @@ internal sealed class SharedFolders(ImportContext context, WorkflowScope scope)
                 Arguments = ["mkdir", "-p", FolderOf(site)],
                 Options = job.Options.Where(one => isBatchJob && one.Key is "queue" or "account" or "flags")
                     .ToDictionary(),
+                Environment = PegasusTerms.SiteOf(job),
                 TimeLimit = isBatchJob ? job.TimeLimit : null,
                 Placement = job.Placement,
             };
@@ -129,7 +130,8 @@ internal sealed class SharedFolders(ImportContext context, WorkflowScope scope)
         string.Join(' ', files.Select(JobCommand.Quote)) is { Length: > 0 } words
             ? [$"for file in {words}; do {action}; done"] : [];
 
-    private string FolderOf(string site)
+    /// <summary>The workflow's folder at a site.</summary>
+    internal string FolderOf(string site)
     {
         Digest run = Digest.Of(Encoding.UTF8.GetBytes($"{context.Options.Run} {scope.Suffix} {site}"));
         return Path.Combine(ScratchOf(site), $"{ActivityList.Fit(scope.Workflow.Name)}-{run.ToString()[..16]}");

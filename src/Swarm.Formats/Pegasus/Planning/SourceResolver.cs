@@ -146,6 +146,11 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
             return DataRef.Parse("file://" + path);
         }
 
+        if (file is null && local is InheritedFiles && GeneratedReads.Include(options, path))
+        {
+            return DataRef.Parse("file://" + path);
+        }
+
         if (file?.Digest is { } found && replica.Checksum is { } expected && found != expected)
         {
             problem = $"has the checksum {found}, not {expected}";

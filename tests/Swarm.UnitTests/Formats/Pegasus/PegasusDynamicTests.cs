@@ -100,6 +100,36 @@ public sealed class PegasusDynamicTests : IDisposable
     }
 
     [Theory]
+    [InlineData("local")]
+    [InlineData("hpc")]
+    public void A_generated_sub_workflow_reads_the_folders_that_a_property_lists_and_no_others(string site)
+    {
+        _folder.Write("pegasus.properties", "swarm.generated.reads = /data/kept/, https://three.example");
+        CampaignGraph graph = _folder.Import(Outer);
+        CampaignGraph Reading(string path) => Grow(graph, "subworkflow_s", "inner.yml", $$"""
+            replicaCatalog: {replicas: [{lfn: in, pfns: [{site: {{site}}, pfn: '{{path}}'}]}]}
+            jobs: [{id: z, name: tool, stdin: in, stdout: y}]
+            """);
+
+        ActivitySpec job = Reading("file:///data/kept/in").Activities.Single(one => one.StandardInput == "in");
+        string refusal = Assert.ThrowsAny<SwarmException>(() => Reading("/data/kept2/in")).Message;
+
+        Assert.Equal("file:///data/kept/in", job.Inputs.Single().Ref.ToString());
+        Assert.Contains("the property swarm.generated.reads", PegasusTerms.For(graph, refusal));
+    }
+
+    [Theory]
+    [InlineData("/")]
+    [InlineData("file:///")]
+    [InlineData("/data/..")]
+    public void That_property_cannot_open_all_files(string root)
+    {
+        _folder.Write("pegasus.properties", $"swarm.generated.reads = {root}");
+
+        _folder.AssertErrors(Outer, $"pegasus.properties:1: '{root}' is not a folder or URL");
+    }
+
+    [Theory]
     [InlineData("file: OTHER")]
     [InlineData("file: ../other.yml")]
     [InlineData("file: empty.yml, arguments: [--conf, OTHER]")]

@@ -29,9 +29,47 @@ public sealed class PegasusMessageTests : IDisposable
         "use .Needs(cores: 0.5, memory: \"2GiB\").Within(TimeSpan.FromSeconds(61))",
         "use pegasus.cores=0.5, pegasus.memory=2GB, pegasus.maxwalltime=2")]
     [InlineData("a copy with .Writable(), as in .Reads(\"reads.gz\".Writable())", "a copy with --as-pegasus")]
+    [InlineData(
+        "ask for less in .Needs(…), or override it in a profile (--profile)", "ask for less in resource profiles")]
+    [InlineData("use .With(\"flags\", \"--exclude=n1\")", "use pegasus.glite.arguments=\"--exclude=n1\"")]
+    [InlineData("Bring it back; .WaitsUpTo(…) allows a longer wait", "Bring it back")]
     [InlineData("at Tool.Reads(file) in .Main()", "at Tool.Reads(file) in .Main()")]
     public void Advice_is_in_the_terms_of_Pegasus(string advice, string expected) =>
         Assert.Equal(expected, PegasusTerms.For(_folder.Import("jobs: [{id: a, name: tool}]"), advice));
+
+    [Fact]
+    public void An_older_catalog_names_its_converter()
+    {
+        const string Job = "jobs: [{id: a, name: tool}]";
+        _folder.Write("sites.xml", "<?xml version='1.0'?>\n<sitecatalog><!-- a: b --></sitecatalog>");
+        _folder.Import(Job);
+        Assert.Contains("pegasus-sc-converter -i sites.xml", Assert.Single(_folder.Warnings));
+
+        _folder.Write("pegasus.properties", "pegasus.catalog.site.file = sites.xml");
+        Assert.Contains(
+            "pegasus-sc-converter", Assert.Throws<CampaignInvalidException>(() => _folder.Import(Job)).Message);
+
+        _folder.Write("tc.txt", "tr tool {\n}\n");
+        _folder.Write("pegasus.properties", "pegasus.catalog.transformation.file = tc.txt");
+        Assert.Contains("-I Text -O YAML", Assert.Throws<CampaignInvalidException>(() => _folder.Import(Job)).Message);
+    }
+
+    [Theory]
+    [InlineData("pegasus.data.configuration = sharedfs")]
+    [InlineData("pegasus.clusters.size = 2")]
+    public void The_remedy_for_a_missing_batch_system_names_the_site_of_each_activity(string property)
+    {
+        _folder.Options = new() { FollowsPlanner = true };
+        _folder.Write("pegasus.properties", $"condor.grid_resource = batch slurm\n{property}");
+
+        CampaignGraph graph = _folder.Import("jobs: [{id: a, name: tool}, {id: b, name: tool}]");
+
+        ActivitySpec[] submitted = [.. graph.Activities.Where(one => one.Plugin == "slurm")];
+        Assert.Contains(submitted, one => !one.Name.StartsWith("tool_", StringComparison.Ordinal));
+        Assert.All(
+            submitted,
+            one => Assert.Contains("'swarm.plugin.condorpool = shell'", PegasusTerms.RemedyForPlugin(graph, one)));
+    }
 
     [Fact]
     public void A_misspelt_data_configuration_gets_a_warning()

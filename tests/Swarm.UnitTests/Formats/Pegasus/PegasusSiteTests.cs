@@ -78,6 +78,52 @@ public sealed class PegasusSiteTests : IDisposable
         _folder.AssertWarnings();
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(", version: '1.0'")]
+    public void An_entry_without_sites_hides_no_other(string version)
+    {
+        CampaignGraph graph = _folder.Import($$"""
+            transformationCatalog: {transformations: [{name: tool{{version}}, sites: []}]}
+            jobs: [{id: a, name: tool{{version}} }]
+            """);
+
+        Assert.Equal(["/bin/tool"], graph.Activities[0].Arguments);
+    }
+
+    [Theory]
+    [InlineData("sge", 350)]
+    [InlineData("slurm", 350 * 56)]
+    public void Memory_counts_for_each_core_only_in_a_known_batch_system(string system, long gibibytes)
+    {
+        _folder.Options = new() { FollowsPlanner = true };
+        _folder.Write("pegasus.properties", $"condor.grid_resource = batch {system}\nswarm.plugin.condorpool = shell");
+
+        CampaignGraph graph =
+            _folder.Import("jobs: [{id: a, name: tool, profiles: {pegasus: {cores: 56, memory: 350 GB}}}]");
+
+        Assert.Equal(new Resources(56_000, gibibytes << 30), graph.Activities[0].Resources);
+        _folder.AssertWarnings(system == "sge" ? ["pegasus.properties:1: agents run the jobs of 'condorpool'"] : []);
+    }
+
+    [Fact]
+    public void A_job_has_the_variables_of_Pegasus()
+    {
+        _folder.Options = new() { FollowsPlanner = true, Uuid = "u" };
+
+        ActivitySpec job = _folder.Import("""
+            jobs: [{id: a, name: tool, profiles: {pegasus: {cores: 2, maxwalltime: 3, queue: long, project: lab}}}]
+            """).Activities[0];
+
+        Assert.Equal(
+            "CORES=2 DAG_JOB_ID=tool_a PROJECT=lab QUEUE=long RUNTIME=180 SCRATCH_DIR=. SITE=condorpool WF_LABEL=test "
+            + "WF_UUID=u",
+            string.Join(
+                ' ',
+                job.Environment.Select(one => $"{one.Key["PEGASUS_".Length..]}={one.Value}")
+                    .Order(StringComparer.Ordinal)));
+    }
+
     [Fact]
     public void A_pinned_program_is_at_the_pinned_site()
     {
