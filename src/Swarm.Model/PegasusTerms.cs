@@ -21,7 +21,7 @@ internal static partial class PegasusTerms
 
     /// <summary>What follows the message that no agent has the plugin of a batch site's job; otherwise empty.</summary>
     internal static string RemedyForPlugin(CampaignGraph graph, ActivitySpec job) =>
-        !ApplyTo(graph) || job.Plugin is not ("slurm" or "htcondor" or "lsf" or "pbs" or "flux") ? ""
+        !ApplyTo(graph) || !BatchSystems.Include(job.Plugin) ? ""
             : "; to let agents run the site's jobs themselves, "
                 + (job.Environment.TryGetValue(SiteVariable, out string? site)
                     ? $"add 'swarm.plugin.{Printable.Of(site, 60)} = shell' to ~/.pegasusrc"

@@ -43,6 +43,7 @@ using Swarm.Simulation.Sites;
 //   leases                                                                     long work through each kind of outage
 //   waits                                                                      many activities, and a server is down
 //   bad-nodes                                                                  an agent fails every run of a step
+//   cluster                                                                    batch jobs through a small login node
 //   healing [--seeds N]                                                        the end of a total partition
 //   network [--only NAME] [--seeds N]                                          reroutes, and membership on the rings
 //   takeover [--seeds N]                                                       joiners without any live member
@@ -69,6 +70,7 @@ try
         ["edits"] => EditCommand.Run(Console.WriteLine),
         ["leases"] => LeaseCommand.Run(Console.WriteLine),
         ["bad-nodes"] => BadNodeCommand.Run(Console.WriteLine),
+        ["cluster"] => ClusterCommand.RunAll(Console.WriteLine),
         ["waits"] => WaitCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["network", .. string[] rest] => NetworkCommand.Run(rest, Console.WriteLine),

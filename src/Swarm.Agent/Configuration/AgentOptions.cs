@@ -78,7 +78,10 @@ public sealed record AgentOptions
     /// </summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The total cores available to activities. Default: all of the host's.</summary>
+    /// <summary>
+    /// The total cores available to activities. If it is set, it also limits batch jobs, as do memoryMib and gpus.
+    /// Default: all of the host's, and up to 200 batch jobs of any size.
+    /// </summary>
     public double Cores { get; init; } = Environment.ProcessorCount;
 
     /// <summary>The total memory available to activities, in MiB. Default: all of the host's.</summary>
@@ -176,6 +179,12 @@ public sealed record AgentOptions
     internal System.Net.IPAddress? Home { get; init; }
 
     internal IEnumerable<RelayedAgent> Relayed => Relays.Select(RelayedAgent.Read).OfType<RelayedAgent>();
+
+    /// <summary>Whether no setting names <see cref="Cores"/>, so that they do not limit batch jobs.</summary>
+    internal bool HasDefaultCores { get; private init; }
+
+    /// <summary>The same options, noting that no setting names <see cref="Cores"/>.</summary>
+    public AgentOptions WithDefaultCores() => this with { HasDefaultCores = true };
 
     internal Capabilities Offer(IReadOnlyList<string> plugins, DateTimeOffset now) => new(
         plugins,

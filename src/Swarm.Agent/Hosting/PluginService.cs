@@ -64,7 +64,10 @@ internal sealed class PluginService(
         [
             .. (await plugins.ReportAsync(cancellationToken)).Where(one => one.Value.IsUsable).Select(one => one.Key),
         ];
-        _facts = new LocalAgentInfo(options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()));
+        string[] cluster =
+            [.. usable.Where(name => options.HasDefaultCores && plugins.Find(name) is { WaitsElsewhere: true })];
+        _facts = new LocalAgentInfo(
+            options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()) with { ClusterPlugins = cluster });
         MoverTools tools = new(processes, options.Fabric.StallTimeout, time)
         {
             TemporaryFolder = folders.Scratch,

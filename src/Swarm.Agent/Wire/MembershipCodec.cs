@@ -83,6 +83,7 @@ internal static class MembershipCodec
         wire.Plugins.AddRange(offered.Plugins);
         wire.Tags.AddRange(offered.Tags);
         wire.Aliases.AddRange(offered.Aliases);
+        wire.ClusterPlugins.AddRange(offered.ClusterPlugins);
         return wire;
     }
 
@@ -104,6 +105,7 @@ internal static class MembershipCodec
             Allow = OwnerCodec.Read(offered.Allow),
             EndsMicros = WireCheck.NonNegative(offered.EndsMicros, "an agent's end time"),
             Pilots = Read(offered.Pilots),
+            ClusterPlugins = [.. offered.ClusterPlugins.Distinct(StringComparer.Ordinal)],
         };
     }
 

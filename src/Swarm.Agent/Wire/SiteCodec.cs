@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -58,7 +59,7 @@ internal static class SiteCodec
     internal static SiteOffer Read(V1.SiteOffer wire) =>
         wire.Agents.Count <= SiteOffer.MaxAgents && wire.CalculateSize() <= MaxSummaryBytes
             ? new SiteOffer(
-                [.. wire.Agents.Select(one => (AgentId.Parse(one.Name), MembershipCodec.Read(one.Capabilities)))],
+                [.. wire.Agents.Select(one => (AgentId.Parse(one.Name), ReadOfOtherSite(one.Capabilities)))],
                 WireCheck.NonNegative(wire.QuotaMilliCores, "a quota"),
                 Addresses(wire.Addresses))
             {
@@ -66,6 +67,10 @@ internal static class SiteCodec
                 IsHourUsedUp = wire.IsHourUsedUp,
             }
             : throw new FormatException("the summary of a site is too large");
+
+    // Older agents of this site cannot read the cluster's plugins, and all must see the same offer.
+    private static Capabilities ReadOfOtherSite(V1.Capabilities? wire) =>
+        MembershipCodec.Read(wire) with { ClusterPlugins = [] };
 
     /// <exception cref="FormatException">It is not the name of a site.</exception>
     internal static string Name(string text) => SiteNames.IsValid(text)

@@ -106,7 +106,9 @@ internal static class AgentHost
     {
         try
         {
-            return configuration.Get<AgentOptions>() ?? new AgentOptions();
+            // The binder assigns every property, so the options cannot tell a setting from a default.
+            AgentOptions options = configuration.Get<AgentOptions>() ?? new AgentOptions();
+            return configuration[nameof(AgentOptions.Cores)] is null ? options.WithDefaultCores() : options;
         }
         catch (InvalidOperationException unfit)
         {

@@ -69,19 +69,32 @@ internal static class SnapshotValues
     internal static Member Member(this SnapshotReader from) =>
         new(from.Key(), new PublicKey(from.Bytes().Span), from.Text(), from.Capabilities());
 
-    internal static SnapshotWriter AddCapabilities(this SnapshotWriter to, Capabilities own) => to
-        .Add(own.Plugins).Add(own.Tags).Add(own.Aliases).Add(own.Resources).Add(own.SpeedPermille)
-        .AddEach(own.Allow.Rules, rule => to.AddRule(rule)).Add(own.EndsMicros).Add(own.IgnoresAnyPlace)
-        .AddOptional(own.Pilots, pilots => to.Add(pilots.Plugins).Add(pilots.Resources).Add(pilots.LifetimeMicros));
+    // A further bit of an older flag announces the cluster's plugins, so the form is the same without them.
+    internal static SnapshotWriter AddCapabilities(this SnapshotWriter to, Capabilities own)
+    {
+        bool hasCluster = own.ClusterPlugins.Count > 0;
+        to.Add(own.Plugins).Add(own.Tags).Add(own.Aliases).Add(own.Resources).Add(own.SpeedPermille)
+            .AddEach(own.Allow.Rules, rule => to.AddRule(rule)).Add(own.EndsMicros)
+            .Add((own.IgnoresAnyPlace ? 1 : 0) | (hasCluster ? 2 : 0))
+            .AddOptional(own.Pilots, pilots => to.Add(pilots.Plugins).Add(pilots.Resources).Add(pilots.LifetimeMicros));
+        return hasCluster ? to.Add(own.ClusterPlugins) : to;
+    }
 
-    internal static Capabilities Capabilities(this SnapshotReader from) =>
-        new(from.Texts(), from.Texts(), from.Texts(), from.Resources(), from.Int32())
+    internal static Capabilities Capabilities(this SnapshotReader from)
+    {
+        Capabilities own = new(from.Texts(), from.Texts(), from.Texts(), from.Resources(), from.Int32())
         {
             Allow = new AllowPolicy(from.List(from.Rule)),
             EndsMicros = from.Int64(),
-            IgnoresAnyPlace = from.Flag(),
+        };
+        long flags = from.Int64();
+        own = own with
+        {
+            IgnoresAnyPlace = (flags & 1) != 0,
             Pilots = from.Optional(() => new PilotOffer(from.Texts(), from.Resources(), from.Int64())),
         };
+        return (flags & 2) != 0 ? own with { ClusterPlugins = from.Texts() } : own;
+    }
 
     /// <summary>Writes a view. The members that are in <paramref name="written"/> are only named.</summary>
     internal static SnapshotWriter AddView(this SnapshotWriter to, MemberView view, HashSet<MemberKey> written) =>

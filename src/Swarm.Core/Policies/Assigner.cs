@@ -24,6 +24,11 @@ internal sealed class Assigner(ISchedulingPolicy policy)
     /// <summary>Assigns work to the chosen candidate; null if capacity is only reserved for it.</summary>
     internal WorkerCapacity? AssignTo(ReadyWork work, Candidate chosen)
     {
+        if (chosen.Worker.Submits(work.Spec))
+        {
+            return chosen.Worker;
+        }
+
         Resources needs = work.Spec.Resources;
         if (policy.BindsEarly || chosen.HasRoom(work))
         {

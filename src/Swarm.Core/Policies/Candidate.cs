@@ -24,9 +24,13 @@ internal readonly record struct Candidate(
     internal bool CanBackfill(ReadyWork work) => Worker.CanBackfill(work.Spec.Resources, KnownMicros);
 
     /// <summary>The time until it would be done, in microseconds.</summary>
-    internal long DoneMicros(ReadyWork work) =>
-        (CanBackfill(work) ? 0 : Worker.WaitMicros(work.Spec.Resources.MilliCores)) + MoveMicros + RunMicros;
+    internal long DoneMicros(ReadyWork work) => (CanBackfill(work) ? 0 : WaitMicros(work)) + MoveMicros + RunMicros;
+
+    /// <summary>How long it would wait there for cores, in microseconds.</summary>
+    internal long WaitMicros(ReadyWork work) =>
+        Worker.Submits(work.Spec) ? 0 : Worker.WaitMicros(work.Spec.Resources.MilliCores);
 
     /// <summary>Whether it could start there without waiting for cores.</summary>
-    internal bool HasRoom(ReadyWork work) => Worker.HasRoom(work.Spec.Resources.MilliCores);
+    internal bool HasRoom(ReadyWork work) =>
+        Worker.Submits(work.Spec) || Worker.HasRoom(work.Spec.Resources.MilliCores);
 }

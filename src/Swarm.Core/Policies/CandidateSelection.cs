@@ -39,7 +39,7 @@ internal static class CandidateSelection
 
     /// <summary>The candidate whose cores are free first.</summary>
     internal static int FirstFree(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
-        ArgMin(candidates, candidate => candidate.Worker.WaitMicros(work.Spec.Resources.MilliCores));
+        ArgMin(candidates, candidate => candidate.WaitMicros(work));
 
     /// <summary>A pseudo-random number for an activity and an agent, identical on every member.</summary>
     internal static ulong TieBreaker(ReadyWork work, Candidate candidate) =>

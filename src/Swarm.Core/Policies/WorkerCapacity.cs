@@ -22,6 +22,9 @@ internal sealed class WorkerCapacity(
     /// </summary>
     internal Func<ResourceTimeline>? Timeline { get; init; }
 
+    /// <summary>The plugins whose jobs take none of its capacity. Its bid limits their number.</summary>
+    internal IReadOnlyList<string> ClusterPlugins { get; init; } = [];
+
     internal MemberKey Member => member;
 
     internal AgentId Agent => member.Agent;
@@ -36,6 +39,10 @@ internal sealed class WorkerCapacity(
 
     /// <summary>Whether it accepts any work.</summary>
     internal bool IsOpen => (_gap?.Free ?? _room).MilliCores > 0;
+
+    /// <summary>Whether an activity would be a job of its cluster.</summary>
+    internal bool Submits(ActivitySpec activity) =>
+        ClusterPlugins.Count > 0 && ClusterPlugins.Contains(activity.Plugin, StringComparer.Ordinal);
 
     /// <summary>Whether its budget covers this many cores.</summary>
     internal bool HasRoom(int milliCores) =>

@@ -173,6 +173,9 @@ public static class ProtocolVersion
     /// <summary>A trigger can exempt the campaigns that wait for an absent host from its concurrency limit.</summary>
     public const int ExemptWaits = 24;
 
+    /// <summary>An agent can leave the size of its batch jobs to the batch system. They hold no cores there.</summary>
+    public const int ClusterJobs = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -184,6 +184,7 @@ public sealed partial class CoreQueries
         IEnumerable<StatusNote> reasons = limits.Length > 0 ? limits
             : eligible.Select(member => WorkerQueries.Explain(member, campaign.Owner, spec)).OfType<StatusNote>()
                 .Concat(Workers.ExplainAvoided(campaign, index))
+                .Concat(eligible.Select(one => BatchLimitExplainer.Explain(_state, one, spec)).OfType<StatusNote>())
                 .Concat(ExplainUndecided(id, [.. eligible.Where(HasCores).Select(one => one.Agent)], now, draining))
                 .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
                 .Concat(ExplainReservation(campaign, index).Select(StatusNote.Of));

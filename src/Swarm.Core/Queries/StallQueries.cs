@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Scheduling;
 using Swarm.Core.Primitives;
 using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
@@ -30,7 +31,10 @@ public sealed class StallQueries
         from stall in Find(campaign, _core.EstimateBrokerMicros(now), draining)
         select (campaign.Owner.Name, stall);
 
-    /// <summary>The stalls of a campaign. If it has none but runs nothing, why its first activity is queued.</summary>
+    /// <summary>
+    /// The stalls of a campaign. If it has none, the limit that holds back its batch jobs or, if it runs nothing, why
+    /// its first activity is queued.
+    /// </summary>
     public IReadOnlyList<Stall> Of(CampaignId id, Instant now, IReadOnlyList<AgentId> draining)
     {
         if (_state.Ledger.Find(id) is not { IsFinal: false } campaign)
@@ -40,6 +44,11 @@ public sealed class StallQueries
 
         long micros = _core.EstimateBrokerMicros(now);
         Stall[] stalls = Find(campaign, micros, draining);
+        if (stalls.Length == 0 && FindBatchLimit(campaign, micros) is { } limit)
+        {
+            return [limit];
+        }
+
         return stalls.Length > 0 || campaign.Count(ActivityState.Running) > 0 ? stalls :
         [
             .. Enumerable.Range(0, campaign.Activities.Length)
@@ -136,6 +145,28 @@ public sealed class StallQueries
             .. OfProgram(campaign, micros),
             .. found.Take(MaxPerCampaign).Select(one => Sum(campaign, one.Value, one.Key.Cause, micros, draining)),
         ];
+    }
+
+    // A user who sees an idle cluster would not suspect the agent.
+    private Stall? FindBatchLimit(CampaignRecord campaign, long micros)
+    {
+        int[] held =
+        [
+            .. Enumerable.Range(0, campaign.Activities.Length).Where(i =>
+                campaign.Activities[i].State == ActivityState.Queued && BatchSystems.Include(campaign.Spec(i).Plugin)
+                && micros - campaign.Activities[i].BackoffEndMicros >= QueueingMicros),
+        ];
+        if (held is not [var first, ..])
+        {
+            return null;
+        }
+
+        ActivitySpec spec = campaign.Spec(first);
+        StatusNote? why = QueueExplainer.FullLimits(_state.Ledger, campaign, first).FirstOrDefault()
+            ?? _state.View.Members.Where(member => member.Capabilities.CanRun(member.Agent, campaign.Owner, spec))
+                .Select(member => BatchLimitExplainer.Explain(_state, member, spec)).OfType<StatusNote>()
+                .FirstOrDefault();
+        return why is null ? null : Create(campaign, first, "", why, "") with { Count = held.Length };
     }
 
     private static IEnumerable<Stall> OfProgram(CampaignRecord campaign, long micros)

@@ -111,9 +111,10 @@ internal sealed partial class ReplicatedState
     /// <summary>The timeouts and counts of the founding entry.</summary>
     internal ReplayLimits Limits => Views.Rules.Limits;
 
-    /// <summary>This agent's capabilities, with the workers that the log knows.</summary>
+    /// <summary>This agent's capabilities, with the workers and the cluster that the log knows.</summary>
     internal Capabilities WithWorkers(AgentId self, Capabilities own) =>
-        _workers.View?.Find(self)?.Capabilities is { Workers: not null } known ? known : own;
+        _workers.View?.Find(self)?.Capabilities is { Workers: not null } known ? known
+        : own.ClusterPlugins.Count == 0 ? own : View.Find(self)?.Capabilities ?? own;
 
     /// <summary>The committee of a bucket.</summary>
     internal Committee CommitteeOf(int bucket) => _decisions.CommitteeOf(bucket);
@@ -156,6 +157,7 @@ internal sealed partial class ReplicatedState
     internal bool IsLeftToLarger(CampaignRecord campaign, int index, Capabilities own, long brokerMicros) =>
         Kinds.MaxMemoryBytes > own.Resources.MemoryBytes
         && campaign.Spec(index).Resources.MemoryBytes == 0
+        && !own.Submits(campaign.Spec(index))
         && LearnedOf(campaign, index)?.HighMemoryBytes is { } needed && needed > own.Resources.MemoryBytes
         && own.Workers?.Shapes.Any(shape => shape.Resources.MemoryBytes >= needed) != true
         && Ledger.HasTakerWith(needed, campaign, index, brokerMicros);

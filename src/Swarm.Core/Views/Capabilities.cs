@@ -20,6 +20,17 @@ public sealed record Capabilities(
     /// <summary>The alias that matches every name and tag. The private agent of <c>--local</c> has it.</summary>
     public const string AnyPlace = "(any)";
 
+    /// <summary>The most jobs of <see cref="ClusterPlugins"/> that an agent keeps queued or running.</summary>
+    public const int MaxClusterJobs = 200;
+
+    private static readonly Resources s_nothing = new(0);
+
+    /// <summary>
+    /// The batch plugins whose jobs only the batch system limits. Such a job may exceed <see cref="Resources"/>, and
+    /// holds none of them.
+    /// </summary>
+    public IReadOnlyList<string> ClusterPlugins { get; init; } = [];
+
     /// <summary>Its authorisation policy.</summary>
     public AllowPolicy Allow { get; init; } = AllowPolicy.AllUsers;
 
@@ -43,6 +54,13 @@ public sealed record Capabilities(
     internal bool IgnoresAnyPlace { get; init; }
 
     internal bool MatchesEveryPlacement => !IgnoresAnyPlace && Aliases.Contains(AnyPlace, StringComparer.Ordinal);
+
+    /// <summary>Whether an activity is a job of one of the <see cref="ClusterPlugins"/>.</summary>
+    internal bool Submits(ActivitySpec activity) =>
+        ClusterPlugins.Count > 0 && ClusterPlugins.Contains(activity.Plugin, StringComparer.Ordinal);
+
+    /// <summary>What an open attempt of an activity keeps from the agent's other work.</summary>
+    internal Resources HeldBy(ActivitySpec activity) => Submits(activity) ? s_nothing : activity.HeldResources;
 
     /// <summary>Whether the agent can run an activity, ignoring ownership.</summary>
     public bool CanRun(AgentId self, ActivitySpec activity) => GetRefusalReason(self, activity) is null;
@@ -90,7 +108,7 @@ public sealed record Capabilities(
             return Workers.GetRefusalReason(owner, activity);
         }
 
-        return activity.Resources.FitsIn(Resources) || Workers?.CanRun(owner, activity) == true
+        return activity.Resources.FitsIn(Resources) || Submits(activity) || Workers?.CanRun(owner, activity) == true
             ? null
             : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}"
                 + (Workers is null ? "" : $" on one node, and {Workers.GetRefusalReason(owner, activity)}");

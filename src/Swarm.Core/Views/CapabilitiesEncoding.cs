@@ -17,7 +17,7 @@ internal static class CapabilitiesEncoding
             bytes.Add(rule.MilliCores).Add(rule.MemoryBytes).Add(rule.MaxMicros).Add(rule.KeptBytes);
         }
 
-        // Both fields are omitted when absent, so that the digests of views in older logs do not change.
+        // These fields are omitted when absent, so that the digests of views in older logs do not change.
         if (offered.EndsMicros > 0)
         {
             bytes.Add("ends").Add(offered.EndsMicros);
@@ -27,6 +27,11 @@ internal static class CapabilitiesEncoding
         {
             bytes.Add("pilots").Add(pilots.Plugins).Add(pilots.LifetimeMicros);
             bytes.Add(pilots.Resources.MilliCores).Add(pilots.Resources.MemoryBytes).Add(pilots.Resources.Gpus);
+        }
+
+        if (offered.ClusterPlugins.Count > 0)
+        {
+            bytes.Add("cluster").Add(offered.ClusterPlugins);
         }
 
         return bytes;

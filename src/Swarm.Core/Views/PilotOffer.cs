@@ -13,6 +13,7 @@ public sealed record PilotOffer(IReadOnlyList<string> Plugins, Resources Resourc
     public Capabilities From(Capabilities launcher) => launcher with
     {
         Plugins = Plugins,
+        ClusterPlugins = [],
         Aliases = [],
         Resources = Resources,
         EndsMicros = LifetimeMicros,

@@ -11,6 +11,8 @@ namespace Swarm.Agent.Control.Campaigns;
 internal static class Unplaceable
 {
     private const int MaxProblems = 20;
+    private const string RaiseBatchLimits = "; raise the agent's settings 'cores', 'memoryMib' and 'gpus', or remove "
+        + "'cores' and restart it to leave the size of jobs to the batch system";
 
     /// <summary>One sentence for each kind of such activity.</summary>
     /// <param name="graph">The campaign.</param>
@@ -105,7 +107,8 @@ internal static class Unplaceable
                 ? $"; did you mean 'group:{spec.Placement.Agent}'?"
             : placed.Length == 0 ? Hint(spec.Placement, queries)
             : placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
-                ? (placed.Any(Fits) ? "" : "; ask for less in .Needs(…), or override it in a profile (--profile)")
+                ? (placed.Any(Fits) ? "" : BatchSystems.Include(spec.Plugin) ? RaiseBatchLimits
+                    : "; ask for less in .Needs(…), or override it in a profile (--profile)")
                     + (WorkerShape.IsProgram(spec) && placed.Any(HasAllocations)
                         ? "; 'swarm worker set' changes a group's size, wall time and terms" : "")
             : spec.Plugin is "shell" or "transfer"
@@ -116,7 +119,8 @@ internal static class Unplaceable
             one.Capabilities.Workers?.Shapes.Any(shape => shape.LifetimeMicros > 0) == true;
 
         bool Fits(Member one) => one.Capabilities is var own
-            && (own.Pilots is not null || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true
+            && (own.Pilots is not null || own.ClusterPlugins.Contains(spec.Plugin)
+                || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true
                 || (spec.Resources.FitsIn(own.Resources)
                     && !(own.Workers is { IsExclusive: true } && WorkerShape.IsProgram(spec))));
     }

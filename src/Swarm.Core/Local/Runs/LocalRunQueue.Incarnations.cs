@@ -90,6 +90,7 @@ internal sealed partial class LocalRunQueue
 
         _runs.Clear();
         _queue.Clear();
+        _jobs.Clear();
         _results.Clear();
         _sent.Clear();
         _used = new Resources(0);

@@ -126,7 +126,8 @@ internal sealed class AuctionScheduler(
         }
 
         _lastWinner = winner.Agent;
-        Resources needs = campaign.Spec(activity.Index).HeldResources;
+        ActivitySpec spec = campaign.Spec(activity.Index);
+        Resources needs = state.View.Find(winner.Agent)?.Capabilities.HeldBy(spec) ?? spec.HeldResources;
         _collectors.GetValueOrDefault(bucket)?.Record(activity, winner.Agent, Recent);
         _collectors.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
         _sent.GetValueOrDefault(bucket)?.OnOpened(winner == self, needs.MilliCores);
@@ -311,7 +312,7 @@ internal sealed class AuctionScheduler(
         long free = member.Capabilities.Total.MilliCores - state.Ledger.HeldMilliCores(bidder.Agent);
         return waited >= settings.RepeatMicros / 2
             && state.Ledger.Ready.Limits.HasRoom(campaign, item.Activity.Index)
-            && free >= spec.Resources.MilliCores
+            && (free >= spec.Resources.MilliCores || member.Capabilities.Submits(spec))
             && member.Capabilities.CanRun(bidder.Agent, campaign.Owner, spec);
     }
 }

@@ -158,7 +158,7 @@ internal sealed class BidBuilder(
                 {
                     lastShort = kind;
                 }
-                else if (settings.Capabilities.CanRun(self, campaign.Owner, spec))
+                else if (settings.Capabilities.CanRun(self, campaign.Owner, spec) && !Own(self).Submits(spec))
                 {
                     return (true, 0);
                 }
@@ -174,11 +174,14 @@ internal sealed class BidBuilder(
     {
         int room = budget ?? 0;
         _items.Clear();
-        Listing listing = budget is null ? default
+        int readyJobs = budget is null ? 0 : state.Ledger.Ready.CountJobsOf(Own(self.Agent));
+        Listing jobs = readyJobs > 0 ? ListJobs(_biddable.Scan(bucket), self, context) : default;
+        Listing listing = budget is null || (readyJobs > 0 && readyJobs == state.Ledger.Ready.Count) ? default
             : context.Trial is { } trial ? ListPlaced(_biddable.Scan(bucket), self, ref room, trial, context)
             : room > 0 || state.Policy.BindsEarly || !AreRunsBrief
                 ? ListItems(_biddable.Scan(bucket), self, room, context)
             : default;
+        listing = listing.And(jobs);
         ResourceSum free = HasWorkers ? ResourceSum.Of(WorkerOffer.MaxTotal) : runs.Free;
         Bid bid =
             new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
@@ -195,6 +198,43 @@ internal sealed class BidBuilder(
         };
     }
 
+    // Lists the jobs that the cluster's queue has places for. They need nothing of the budget.
+    private Listing ListJobs(ReadyScan scan, MemberKey self, BidContext context)
+    {
+        Listing listing = new() { HasWork = true, IsPartial = true };
+        _onTrial.Clear();
+        foreach ((CampaignRecord campaign, int index) in runs.FreeJobPlaces == 0
+            ? [] : RunnableIn(scan, self, areJobs: true).Take(MaxEvaluated))
+        {
+            if (campaign.Activities[index].RemainingBackoffMicros(context.BrokerMicros) > 0
+                || IsLeftToOthers(campaign, index, self.Agent, context)
+                || IsWithheldByPolicy(campaign, index, self.Agent, context.BrokerMicros)
+                || Evaluate(campaign, index, room: 1, context, self) is not { Item: { } item } terms)
+            {
+                continue;
+            }
+
+            scan.Charge(campaign, index);
+            _items.Add(item with
+            {
+                Activity = new ActivityId(campaign.Graph.Id, index),
+                Attempt = campaign.Activities[index].Attempt,
+            });
+            if (!listing.ExpectsAssignment)
+            {
+                (bool expects, listing.ExpectsAssignment) = GetExpectation(terms, campaign, index, context, self.Agent);
+                listing.ExpectsProposal |= expects;
+            }
+
+            if (_items.Count == runs.FreeJobPlaces)
+            {
+                break;
+            }
+        }
+
+        return listing;
+    }
+
     private Listing ListItems(ReadyScan scan, MemberKey self, int room, BidContext context)
     {
         if (room <= 0 && !MayBeWorthWaitingFor(scan))
@@ -204,7 +244,7 @@ internal sealed class BidBuilder(
 
         // A policy that binds early needs the same activities from busy and free agents.
         int ahead = state.View.Members.Count * ((state.Policy.BindsEarly ? 0 : Math.Max(0, room) / 1000) + 1);
-        int window = Math.Min(MaxItems, Math.Max(ahead, ViewStats().Cores) + Spare);
+        int window = Math.Min(MaxItems - _items.Count, Math.Max(ahead, ViewStats().Cores) + Spare);
         ResourceSum free = runs.Free;
         BackfillWindow backfill = Reservation?.WindowFor(free with { MilliCores = room }) ?? default;
         Listing listing = default;
@@ -334,8 +374,9 @@ internal sealed class BidBuilder(
         return listing;
     }
 
-    // The most urgent first.
-    private IEnumerable<(CampaignRecord Campaign, int Index)> RunnableIn(ReadyScan scan, MemberKey self)
+    // Either the jobs for the cluster or the other activities, the most urgent first.
+    private IEnumerable<(CampaignRecord Campaign, int Index)> RunnableIn(
+        ReadyScan scan, MemberKey self, bool areJobs = false)
     {
         CampaignRecord? last = null;
         bool isServed = false;
@@ -349,7 +390,8 @@ internal sealed class BidBuilder(
                 (last, isServed) = (campaign, authorizer.GetOwnerRefusalReason(campaign.Owner, self.Agent) is null);
             }
 
-            if (isServed && own.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
+            if (isServed && own.Submits(campaign.Spec(index)) == areJobs
+                && own.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
             {
                 yield return (campaign, index);
             }
@@ -360,7 +402,8 @@ internal sealed class BidBuilder(
     private Evaluation Evaluate(CampaignRecord campaign, int index, int room, BidContext context, MemberKey self)
     {
         bool isPermitted = authorizer.GetRefusalReason(campaign, index, self.Agent, context.BrokerMicros) is null;
-        bool hasRoom = isPermitted && CanBegin(campaign, index, self);
+        bool hasRoom =
+            isPermitted && (Own(self.Agent).Submits(campaign.Spec(index)) || CanBegin(campaign, index, self));
         BidItem? item = hasRoom ? Price(campaign, index, context, self) : null;
         bool isOffered = item is { } terms && (room > 0 || IsWorthWaitingFor(campaign, terms, context.Lanes, self));
         return new Evaluation(campaign, index, isPermitted, isOffered ? item : null)
@@ -433,11 +476,13 @@ internal sealed class BidBuilder(
             || !member.Capabilities.CanRun(member.Agent, campaign.Owner, spec));
     }
 
+    // Whether it could start now on the agent's own resources or those of its workers.
     private bool CanBegin(CampaignRecord campaign, int index, MemberKey self)
     {
         ActivitySpec spec = campaign.Spec(index);
         return (HasWorkers || (runs.Workers.SuitsAgent(spec) && runs.Free.CoversMemoryAndGpus(spec.Resources)))
             && Own(self.Agent).CanRun(self.Agent, campaign.Owner, spec)
+            && !Own(self.Agent).Submits(spec)
             && (!IsBehindReservation(campaign, index)
                 || Reservation!.Window.Admits(spec.Resources, KnownMicros(campaign, index)));
     }
@@ -501,7 +546,14 @@ internal sealed class BidBuilder(
     }
 
     /// <summary>The flags found while listing a bid's items; see <see cref="OwnBid"/>.</summary>
-    private record struct Listing(bool HasWork, bool ExpectsProposal, bool ExpectsAssignment, bool IsPartial);
+    private record struct Listing(bool HasWork, bool ExpectsProposal, bool ExpectsAssignment, bool IsPartial)
+    {
+        internal readonly Listing And(Listing other) => new(
+            HasWork || other.HasWork,
+            ExpectsProposal || other.ExpectsProposal,
+            ExpectsAssignment || other.ExpectsAssignment,
+            IsPartial || other.IsPartial);
+    }
 
     /// <summary>This agent's evaluation of an activity, reused for similar ones.</summary>
     /// <param name="Campaign">Its campaign.</param>

@@ -62,7 +62,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             if (state.Ledger.IsOpen(item.Activity, item.Attempt, offer.Member, out CampaignRecord campaign))
             {
                 int index = item.Activity.Index;
-                offer.Take(item.Activity, campaign.Spec(index).HeldResources, RunMicros(campaign, index));
+                offer.Take(item.Activity, offer.Capabilities.HeldBy(campaign.Spec(index)), RunMicros(campaign, index));
             }
         }
     }
@@ -240,8 +240,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
     private Candidate? Choose(ReadyWork work, List<Candidate> candidates) =>
         custom is null ? _assigner.Choose(work, candidates) : custom.Choose(work, candidates, _assigner);
 
-    private bool IsAnyOpen() =>
-        _offers.Values.Any(offer => offer.RemainingItems > 0 && (offer.Worker.IsOpen || _assigner.BindsEarly));
+    private bool IsAnyOpen() => _offers.Values.Any(offer => offer.RemainingItems > 0
+        && (offer.Worker.IsOpen || _assigner.BindsEarly || state.Ledger.Ready.CountJobsOf(offer.Capabilities) > 0));
 
     // Reserves the resources of undecided assignments for this batch only.
     private void Reserve(IEnumerable<BatchItem> open, ReadyScan scan)
@@ -259,8 +259,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             scan.TakePlaces(campaign, index);
             if (_offers.TryGetValue(item.Winner.Agent, out ReceivedBid? offer) && offer.Member == item.Winner)
             {
-                offer.Reserve(
-                    item, campaign.Spec(index).HeldResources, RunMicros(campaign, index), state.AppliedSequence);
+                Resources needs = offer.Capabilities.HeldBy(campaign.Spec(index));
+                offer.Reserve(item, needs, RunMicros(campaign, index), state.AppliedSequence);
             }
         }
     }
@@ -351,12 +351,13 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
         foreach (ReceivedBid offer in _offers.Values)
         {
             AgentId agent = offer.Worker.Agent;
+            bool isJob = offer.Worker.Submits(work.Spec);
             if (offer.Contains(work.Id, attempt) && state.View.Has(offer.Member) && !state.Ledger.IsSilent(agent)
                 && state.Ledger.GetQuarantineReason(work.Id, agent) is null
                 && !state.Ledger.IsLeftToOthers(campaign, work.Index, agent, _brokerMicros)
                 && BanditRules.StandingOf(state, campaign, work.Index, agent, _brokerMicros) != AgentStanding.Avoided
-                && (_assigner.BindsEarly || offer.Worker.HasMemoryAndGpusFor(work.Spec.Resources))
-                && offer.Find(work.Id, attempt, work.Spec.Resources.MilliCores, runMicros) is { } item)
+                && (_assigner.BindsEarly || isJob || offer.Worker.HasMemoryAndGpusFor(work.Spec.Resources))
+                && offer.Find(work.Id, attempt, isJob ? null : work.Spec.Resources.MilliCores, runMicros) is { } item)
             {
                 _candidates.Add(new Candidate(
                     offer.Worker,

@@ -175,6 +175,7 @@ internal sealed class QueuePlanner(ReplicatedState state, AgentId self)
     {
         (CampaignGraph graph, ActivitySpec spec, long now) = (campaign.Graph, campaign.Spec(index), state.BrokerMicros);
         bool CanTake(Member member) => member.Capabilities.CanRun(member.Agent, campaign.Owner, spec)
+            && !member.Capabilities.Submits(spec)
             && campaign.Activities[index].RemainingBackoffMicros(now) == 0
             && !state.Ledger.IsLeftToOthers(campaign, index, member.Agent, now)
             && !state.IsLeftToLarger(campaign, index, member.Capabilities, now)

@@ -40,6 +40,8 @@ internal sealed class ReceivedBid
 
     internal MemberKey Member => _member.Key;
 
+    internal Capabilities Capabilities => _member.Capabilities;
+
     /// <summary>Its terms for an activity as the bidder stated them; null if it has none.</summary>
     internal RecordedBid? Record(ActivityId activity) =>
         _items.TryGetValue(activity, out BidItem item)
@@ -68,6 +70,7 @@ internal sealed class ReceivedBid
             Bid.BudgetMilliCores,
             new LaneSchedule(offered.MilliCores, [.. Bid.BusyMicros.Select(micros => Math.Min(micros, MaxMicros))]))
         {
+            ClusterPlugins = _member.Capabilities.ClusterPlugins,
             Timeline = () => _performance.TimelineOf(_member, _brokerMicros),
         };
         Worker.Limit(Bid.FreeMemoryBytes ?? long.MaxValue, Bid.FreeGpus ?? int.MaxValue);
@@ -94,10 +97,11 @@ internal sealed class ReceivedBid
     /// <summary>The bid's item for an attempt, with the run time at the bidder; null if it is not on offer.</summary>
     /// <param name="activity">The activity.</param>
     /// <param name="attempt">The ready attempt.</param>
-    /// <param name="milliCores">The millicores that it needs.</param>
+    /// <param name="milliCores">The millicores that it needs; null for a job of the bidder's cluster.</param>
     /// <param name="runMicros">Its expected run time at speed 1.</param>
-    internal BidItem? Find(ActivityId activity, Attempt attempt, int milliCores, long runMicros) =>
-        _items.TryGetValue(activity, out BidItem item) && item.Attempt == attempt && IsWorthWaitingFor(milliCores)
+    internal BidItem? Find(ActivityId activity, Attempt attempt, int? milliCores, long runMicros) =>
+        _items.TryGetValue(activity, out BidItem item) && item.Attempt == attempt
+        && (milliCores is not { } needed || IsWorthWaitingFor(needed))
             ? item with { RunMicros = RunMicros(runMicros) } : null;
 
     /// <summary>

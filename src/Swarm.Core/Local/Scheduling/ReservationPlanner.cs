@@ -93,6 +93,7 @@ internal sealed class ReservationPlanner(
 
     private bool MayTake(CampaignRecord campaign, int index, AgentId self, long brokerMicros) =>
         settings.Capabilities.CanRun(self, campaign.Owner, campaign.Spec(index))
+        && !state.WithWorkers(self, settings.Capabilities).Submits(campaign.Spec(index))
         && runs.Workers.SuitsAgent(campaign.Spec(index))
         && campaign.Activities[index].RemainingBackoffMicros(brokerMicros) == 0
         && IsEligible(campaign, index, self, brokerMicros)

@@ -59,7 +59,8 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         }
 
         // A run that waits for memory or a GPU uses no core.
-        Resources needs = campaign.Spec(index).HeldResources;
+        bool isJob = holder.Capabilities.Submits(campaign.Spec(index));
+        Resources needs = isJob ? new(0) : campaign.Spec(index).HeldResources;
         record.HeldMemoryBytes += needs.MemoryBytes;
         record.HeldGpus += needs.Gpus;
         HeldRun run = new(StartOf(campaign.Graph, index, needs, brokerMicros), index)

@@ -7,7 +7,7 @@ internal partial struct ActivityRecord
 {
     internal static ActivityRecord Load(SnapshotReader from) => new()
     {
-        State = (ActivityState)from.Int32(),
+        _state = (byte)from.Int32(),
         Attempt = new Attempt(from.Int32()),
         WasReady = from.Flag(),
         WasLate = from.Flag(),
@@ -27,7 +27,7 @@ internal partial struct ActivityRecord
     // The urgency is left out, because it depends on this agent's policy.
     internal readonly void Save(SnapshotWriter to)
     {
-        to.Add((int)State).Add(Attempt.Number).Add(WasReady).Add(WasLate).Add(IsSuspect).Add(Tries).Add(Releases)
+        to.Add((int)_state).Add(Attempt.Number).Add(WasReady).Add(WasLate).Add(IsSuspect).Add(Tries).Add(Releases)
             .Add(DelayMillis).Add(OpenParents).Add(Holder).Add(Outputs is not null);
         if (Outputs is not null)
         {

@@ -15,6 +15,9 @@ internal partial struct ActivityRecord
     private const long MaxBackoffMicros = 16_000_000;
     private const int MaxDoublings = 5;
 
+    // The bit of _state that no state uses.
+    private const int ClusterJobBit = 0x40;
+
     private Attempt _attempt;
     private byte _state;
     private long _urgencyOrDeadline;
@@ -22,8 +25,18 @@ internal partial struct ActivityRecord
 
     internal ActivityState State
     {
-        readonly get => (ActivityState)_state;
-        set => _state = (byte)value;
+        readonly get => (ActivityState)(_state & ~ClusterJobBit);
+        set => _state = (byte)((_state & ClusterJobBit) | (int)value);
+    }
+
+    /// <summary>
+    /// While it is open: whether it was opened as a job of its holder's cluster. The holder may return from a restart
+    /// with other capabilities.
+    /// </summary>
+    internal bool IsClusterJob
+    {
+        readonly get => (_state & ClusterJobBit) != 0;
+        set => _state = (byte)((int)State | (value ? ClusterJobBit : 0));
     }
 
     /// <summary>The current, last or next attempt.</summary>

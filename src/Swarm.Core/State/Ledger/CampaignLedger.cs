@@ -133,7 +133,8 @@ internal sealed partial class CampaignLedger
     private bool IsIdleButNotBidding(Member other, CampaignRecord campaign, int index, long brokerMicros)
     {
         long since = Math.Max(campaign.Activities[index].BackoffEndMicros, LastChangeMicros(other.Agent));
-        long needed = HeldMilliCores(other.Agent) + campaign.Graph.Activities[index].Resources.MilliCores;
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        long needed = other.Capabilities.Submits(spec) ? 0 : HeldMilliCores(other.Agent) + spec.Resources.MilliCores;
         return brokerMicros - since >= IdleAgentWaitMicros && needed <= other.Capabilities.Total.MilliCores;
     }
 
@@ -1075,7 +1076,9 @@ internal sealed partial class CampaignLedger
         campaign.Set(index, ActivityState.Assigned);
         campaign.Activities[index].Holder = winner;
         campaign.Activities[index].DelayMillis = 0;
-        Hold(winner.Agent, campaign.Graph.Activities[index].HeldResources.MilliCores);
+        campaign.Activities[index].IsClusterJob =
+            View.Find(winner.Agent)?.Capabilities.Submits(campaign.Graph.Activities[index]) == true;
+        Hold(winner.Agent, MilliCoresOf(campaign, index));
         Ready.OnAssigned(campaign, index);
         SetDeadline(campaign, index, _limits().StartWaitMicros);
     }
@@ -1099,13 +1102,17 @@ internal sealed partial class CampaignLedger
             else
             {
                 Ready.OnClosed(campaign, index);
-                Hold(record.Holder.Agent, -campaign.Graph.Activities[index].HeldResources.MilliCores);
+                Hold(record.Holder.Agent, -MilliCoresOf(campaign, index));
+                campaign.Activities[index].IsClusterJob = false;
             }
 
             applied.Closed.Add((IdOf(campaign, index), RunOf(campaign, index), record.Holder, accepted));
             _continued.Remove(IdOf(campaign, index));
         }
     }
+
+    private static int MilliCoresOf(CampaignRecord campaign, int index) =>
+        campaign.Activities[index].IsClusterJob ? 0 : campaign.Graph.Activities[index].HeldResources.MilliCores;
 
     private void Hold(AgentId agent, int milliCores) =>
         _held[agent] = (HeldMilliCores(agent) + milliCores, _micros);

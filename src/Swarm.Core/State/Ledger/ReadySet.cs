@@ -10,6 +10,7 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
 {
     private const int MaxFresh = 4096;
 
+    private readonly Dictionary<string, int> _countsByPlugin = [];
     private ReadyQueue[] _buckets = [new()];
     private MemberView _view = MemberView.None;
     private List<ReadyActivity> _fresh = [];
@@ -96,6 +97,7 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
         ReadyActivity ready = campaign.Ready(index);
         Invariant.That(QueueOf(ready).Add(campaign, ready), "an activity becomes ready once");
         Shares.CountReady(campaign, 1);
+        CountPlugin(campaign, index, 1);
         Count++;
         _added++;
         _isFreshComplete &= _fresh.Count < MaxFresh;
@@ -129,6 +131,7 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
             campaign is not null && QueueOf(ready).Remove(campaign, ready),
             "only a ready activity leaves the ready set");
         Shares.CountReady(campaign!, -1);
+        CountPlugin(campaign!, ready.Index, -1);
         Count--;
     }
 
@@ -161,6 +164,10 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
 
     internal int CountIn(int bucket) => _buckets[bucket].Count;
 
+    /// <summary>How many of the activities an agent would submit to its cluster.</summary>
+    internal int CountJobsOf(Capabilities agent) =>
+        agent.ClusterPlugins.Count == 0 ? 0 : agent.ClusterPlugins.Sum(name => _countsByPlugin.GetValueOrDefault(name));
+
     /// <summary>Starts a new view, and redistributes the activities if the number of buckets changed.</summary>
     internal void OnViewChanged(MemberView view)
     {
@@ -186,6 +193,15 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
 
     /// <summary>Takes the same members with other workers.</summary>
     internal void OnWorkersChanged(MemberView view) => Shares.OnViewChanged(_view = view);
+
+    private void CountPlugin(CampaignRecord campaign, int index, int change)
+    {
+        string plugin = campaign.Graph.Activities[index].Plugin;
+        if ((_countsByPlugin[plugin] = _countsByPlugin.GetValueOrDefault(plugin) + change) == 0)
+        {
+            _countsByPlugin.Remove(plugin);
+        }
+    }
 
     private ReadyQueue QueueOf(ReadyActivity ready) => _buckets[RendezvousHash.Bucket(ready.Activity, _view)];
 }

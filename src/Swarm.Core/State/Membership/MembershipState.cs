@@ -151,9 +151,16 @@ internal sealed partial class MembershipState
             : "the same process already requested to join";
     }
 
-    private Capabilities UnderActiveRules(Capabilities offered) =>
-        Protocol < ProtocolVersion.FoundingLimits && offered.MatchesEveryPlacement
+    private Capabilities UnderActiveRules(Capabilities offered)
+    {
+        if (Protocol < ProtocolVersion.ClusterJobs && offered.ClusterPlugins.Count > 0)
+        {
+            offered = offered with { ClusterPlugins = [] };
+        }
+
+        return Protocol < ProtocolVersion.FoundingLimits && offered.MatchesEveryPlacement
             ? offered with { IgnoresAnyPlace = true } : offered;
+    }
 
     private string? Activate(AgentId author, int protocol)
     {
