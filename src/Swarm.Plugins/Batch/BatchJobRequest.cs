@@ -41,7 +41,7 @@ internal sealed partial class BatchJobRequest
             Licenses = Text("licenses"),
             Constraint = Text("constraint"),
             Reservation = Text("reservation"),
-            Flags = Words("flags"),
+            Flags = SplitFlags(Text("flags"), system.KeepsQuotes),
         };
         _table = ElementTable.IsIn(activity) ? ElementTable.Read(activity, _problems) : null;
         Elements = _table?.Count ?? (Text("elements").Length > 0 ? Number("elements") : 0);
@@ -114,6 +114,16 @@ internal sealed partial class BatchJobRequest
     // Hours may exceed 23, and days end with a hyphen as in Slurm or with a dot as in .NET.
     [GeneratedRegex(@"^(?:([0-9]{1,4})[-.])?([0-9]{1,5}):([0-5][0-9]):([0-5][0-9])\z")]
     private static partial Regex Walltime();
+
+    // Quotes group words as in a shell. One that is not closed is an ordinary character.
+    [GeneratedRegex("""(?>"[^"]*"|'[^']*'|[^ ])+""")]
+    private static partial Regex Flag();
+
+    [GeneratedRegex(@"""([^""]*)""|'([^']*)'")]
+    private static partial Regex Quoted();
+
+    private static string[] SplitFlags(string text, bool keepsQuotes) =>
+        [.. Flag().Matches(text).Select(flag => keepsQuotes ? flag.Value : Quoted().Replace(flag.Value, "$1$2"))];
 
     private void CheckProgram()
     {

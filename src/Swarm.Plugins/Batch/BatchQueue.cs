@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Batch;
@@ -31,6 +32,9 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
     // A submit command passes its variables on to the job, on whose node the agent's TMPDIR may not exist.
     private readonly Dictionary<string, string> _environment = new(site.Environment.Where(one => one.Key != "TMPDIR"));
+
+    // By queue, the refusal after which another form of the request was accepted. Later jobs start with that form.
+    private readonly ConcurrentDictionary<string, string> _rephrased = new(StringComparer.Ordinal);
 
     private readonly PollThrottle _throttle = new(site.PollInterval, site.Time);
     private readonly SemaphoreSlim _submitting = new(SubmissionsAtOnce);
@@ -104,7 +108,13 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
-        job = job with { Variables = _environment.Keys, Needs = RequestOf(job.Needs) };
+        JobRequirements asked = RequestOf(job.Needs);
+        string? cause = _rephrased.GetValueOrDefault(asked.Queue);
+        job = job with
+        {
+            Variables = _environment.Keys,
+            Needs = (cause is null ? null : system.Rephrase(asked, cause)) ?? asked,
+        };
         for (int limitRetries = 0; ;)
         {
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);
@@ -113,6 +123,11 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             // Flux may accept some elements and fail on others, which then count as lost.
             if ((isAccepted || job.Elements > 0) && system.ReadId(job, result.OutputTail) is { } id)
             {
+                if (cause is not null)
+                {
+                    _rephrased[asked.Queue] = cause;
+                }
+
                 PollSoon();
                 return (id, "");
             }
@@ -124,9 +139,15 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
             // A command that was killed, or printed no id, may have submitted the job.
             bool isUncertain = isAccepted || result.End == ProcessEnd.Signaled;
+            if (!isUncertain && result.End == ProcessEnd.Exited && system.Rephrase(job.Needs, all) is { } other)
+            {
+                (job, cause) = (job with { Needs = other }, all);
+                continue;
+            }
+
             if (!isUncertain && (tryShrink(all) || !isTransient))
             {
-                return (null, error + OmittedNeeds.RemedyFor(job.Needs, all));
+                return (null, error + OmittedNeeds.RemedyFor(asked, all));
             }
 
             onRefused(error, system.IsUserJobLimit(all));

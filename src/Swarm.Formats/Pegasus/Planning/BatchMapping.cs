@@ -60,10 +60,14 @@ internal sealed class BatchMapping(ImportContext context)
             :
             [
                 ("queue", profiles.Text("pegasus.queue")), ("account", project),
-                ("flags", profiles.Text("pegasus.glite.arguments")?.Replace("\"", "", StringComparison.Ordinal)),
+                ("flags", WithoutOuterQuotes(profiles.Text("pegasus.glite.arguments"))),
             ];
         return With(activity with { Plugin = plugin }, [.. options, ("nodes", profiles.Text("pegasus.nodes"))]);
     }
+
+    // Properties often quote the whole value, which still stands for several flags.
+    private static string? WithoutOuterQuotes(string? flags) =>
+        flags is ['"', .. var inner, '"'] && !inner.Contains('"') ? inner : flags;
 
     private static string? SystemOf(Profiles profiles)
     {

@@ -22,6 +22,9 @@ internal sealed partial class HTCondorSystem : IBatchSystem
     public string Title => "HTCondor";
 
     /// <inheritdoc/>
+    public bool KeepsQuotes => true;
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> Tools { get; } = ["condor_submit", "condor_q", "condor_rm", "condor_version"];
 
     /// <inheritdoc/>
