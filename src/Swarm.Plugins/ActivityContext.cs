@@ -106,6 +106,9 @@ public sealed class ActivityContext
     /// <summary>For a delegated activity, a file name that its attempts share, although their ids differ.</summary>
     internal string? DelegatedKey { get; init; }
 
+    /// <summary>The same task array in a resumed campaign, and the folder of the attempt that failed there.</summary>
+    internal (ActivityId Id, string Folder)? Resumed { get; init; }
+
     /// <summary>The size limit of each of the two logs.</summary>
     internal long MaxLogBytes { get; init; } = long.MaxValue;
 

@@ -44,6 +44,9 @@ public sealed record RunOrder(
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
 
+    /// <summary>The attempt whose elements it may continue with, if this agent has its workspace; or null.</summary>
+    public ResumedAttempt? Resumed { get; init; }
+
     /// <summary>The lost outputs that this attempt makes again, if another activity has read them.</summary>
     public OutputManifest? EarlierOutputs { get; init; }
 

@@ -61,7 +61,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     /// <summary>
     /// The combined outcome. An infrastructure error is reported only if no element failed for another reason.
     /// </summary>
-    internal PluginOutcome Sum()
+    internal PluginOutcome Sum(ActivitySpec activity)
     {
         if (_failed.Count == 0)
         {
@@ -69,7 +69,8 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         }
 
         ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure()).First();
-        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{one.Key} ({one.Value.Message})");
+        Func<int, string> nameOf = ElementTable.NamesOf(activity);
+        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{nameOf(one.Key)} ({one.Value.Message})");
         string more = _failed.Count > MaxShown ? ", …" : "";
         string message = $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}";
         return new PluginOutcome(code, message)

@@ -49,7 +49,7 @@ internal sealed class SubmittedArrays(
     internal async Task<PluginOutcome> WaitAsync()
     {
         await Task.WhenAll(_watches);
-        return SuspensionLog.Deduct(_tally.Sum(), context.Folder, _longest);
+        return SuspensionLog.Deduct(_tally.Sum(context.Spec), context.Folder, _longest);
     }
 
     /// <summary>Notes that the arrays were canceled, so that the rest of their output is collected.</summary>

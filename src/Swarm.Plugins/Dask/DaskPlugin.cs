@@ -175,6 +175,7 @@ internal sealed class DaskPlugin : IActivityPlugin
 
         PluginOutcome outcome = ProcessOutcome.Describe(await work, context.Spec.TimeLimit);
         journal?.Read();
-        return outcome.IsDone && journal is not null ? _earlier!.Close(context, journal.GetOutcome()) : outcome;
+        return outcome.IsDone && journal is not null
+            ? _earlier!.Close(context, journal.GetOutcome(context.Spec)) : outcome;
     }
 }

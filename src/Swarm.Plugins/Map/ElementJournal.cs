@@ -149,7 +149,7 @@ internal sealed class ElementJournal : IDisposable
     }
 
     /// <summary>The outcome of the whole map.</summary>
-    internal PluginOutcome GetOutcome()
+    internal PluginOutcome GetOutcome(ActivitySpec activity)
     {
         ElementResult[] failed = [.. _results.Values.Where(end => !end.IsDone)];
         int notRun = _count - _results.Count;
@@ -159,8 +159,9 @@ internal sealed class ElementJournal : IDisposable
                 ? PluginOutcome.Done with { Warning = MapResumeStore.Warning } : PluginOutcome.Done;
         }
 
+        Func<int, string> nameOf = ElementTable.NamesOf(activity);
         IEnumerable<string> shown = failed.Take(MaxShown).Select(end =>
-            $"{end.Index} ({(end.ExitCode < 0 ? $"signal {-end.ExitCode}" : $"exit code {end.ExitCode}")}"
+            $"{nameOf(end.Index)} ({(end.ExitCode < 0 ? $"signal {-end.ExitCode}" : $"exit code {end.ExitCode}")}"
             + $"{(end.Message.Length > 0 ? ": " : "")}{Printable.Of(end.Message, MaxLength)})");
         string more = failed.Length > MaxShown ? ", …" : "";
         string never = notRun > 0 ? $"; {notRun} did not run" : "";

@@ -14,6 +14,7 @@ internal sealed class ElementTable
     internal static readonly string[] Options = ["each", "count"];
 
     private const int MaxElements = 1_000_000;
+    private const int MaxShownLength = 80;
     private const string Number = "index";
 
     private static readonly Regex s_placeholder = new(@"\{([^{}\s]+)\}", RegexOptions.Compiled);
@@ -102,6 +103,17 @@ internal sealed class ElementTable
                     : match.Groups[1].Value == Number ? index.ToString(CultureInfo.InvariantCulture)
                     : match.Value)),
         ];
+    }
+
+    /// <summary>Names the elements of an activity in messages: by their index, and by their values if any.</summary>
+    internal static Func<int, string> NamesOf(ActivitySpec activity)
+    {
+        ElementTable table = Read(activity, []);
+        return index => index >= table._rows.Length ? $"{index}"
+            : $"{index} [{string.Join(", ", table._columns.Zip(table._rows[index].Split('\t'), Describe))}]";
+
+        static string Describe(string column, string value) =>
+            Printable.Of($"{column}={ExportRedactor.Metadata(column, value)}", MaxShownLength);
     }
 
     private static bool IsInName(string word, Match match, string[] names) =>

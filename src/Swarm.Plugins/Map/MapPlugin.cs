@@ -89,7 +89,7 @@ internal sealed class MapPlugin : IActivityPlugin
             await Task.Yield();
         }
 
-        return _earlier.Close(context, journal.GetOutcome());
+        return _earlier.Close(context, journal.GetOutcome(context.Spec));
     }
 
     /// <summary>Validates an activity as a map.</summary>

@@ -5,7 +5,8 @@ namespace Swarm.Plugins.Map;
 /// <summary>
 /// Resumes a map from its last attempt on this agent by moving the old workspace's files and journal into the new one.
 /// This requires that the old workspace still exists, the inputs are the same, and the machine has not rebooted: after
-/// a power failure the journal may be on disk while the outputs that it lists are not.
+/// a power failure the journal may be on disk while the outputs that it lists are not. That attempt may be of a resumed
+/// campaign. Only its work folders move, so the new attempt never sees the handle or the scripts of an old job.
 /// </summary>
 internal sealed class MapResumeStore
 {
@@ -72,15 +73,7 @@ internal sealed class MapResumeStore
         }
 
         string recordPath = RecordPathOf(context);
-        string[] last = File.Exists(recordPath) ? File.ReadAllLines(recordPath) : [];
-
-        // An attempt that reattached after an agent restart has renamed the folder. Folder names end in the attempt
-        // number.
-        bool hasOldFiles = last.Length == 3 && last[0] == context.InputsKey && last[2] == s_bootId
-            && MayContinue(context.Spec) != false
-            && Adopt(context, Directory.Exists(last[1]) ? last[1]
-                : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}"));
-        if (hasOldFiles)
+        if (MayContinue(context.Spec) != false && FindEarlier(context) is { } earlier && Adopt(context, earlier))
         {
             File.WriteAllBytes(Path.Combine(context.Folder, ContinuedMark), []);
         }
@@ -130,6 +123,28 @@ internal sealed class MapResumeStore
         "no" or "false" => false,
         _ => null,
     };
+
+    // The folder of a record whose inputs are those of this attempt; null if there is none.
+    private static string? FolderIn(string recordPath, ActivityContext context) =>
+        File.Exists(recordPath) && File.ReadAllLines(recordPath) is [var key, var folder, var boot]
+        && key == context.InputsKey && boot == s_bootId ? folder : null;
+
+    // An attempt that reattached after an agent restart has renamed the recorded folder. Folder names end in the
+    // attempt number.
+    private string? FindEarlier(ActivityContext context)
+    {
+        string own = RecordPathOf(context);
+        if (!File.Exists(own) && context.Resumed is var (id, failed))
+        {
+            // Any other folder belongs to a retry of that campaign, which may be running.
+            return FolderIn(RecordPathOf(id), context) is { } last && (last == failed || !Directory.Exists(last))
+                ? failed : null;
+        }
+
+        string? recorded = FolderIn(own, context);
+        return recorded is null || Directory.Exists(recorded)
+            ? recorded : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}");
+    }
 
     // Returns whether it took over any file besides the journal.
     private static bool Adopt(ActivityContext context, string earlier)
@@ -183,5 +198,7 @@ internal sealed class MapResumeStore
     private static bool IsFolder(string path) => new DirectoryInfo(path) is { Exists: true, LinkTarget: null };
 
     private string RecordPathOf(ActivityContext context) =>
-        Path.Combine(_folder, (context.DelegatedKey ?? $"{context.Id.Campaign}.{context.Id.Index}") + Extension);
+        context.DelegatedKey is { } key ? Path.Combine(_folder, key + Extension) : RecordPathOf(context.Id);
+
+    private string RecordPathOf(ActivityId id) => Path.Combine(_folder, $"{id.Campaign}.{id.Index}{Extension}");
 }

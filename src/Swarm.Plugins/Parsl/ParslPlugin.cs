@@ -108,7 +108,7 @@ internal sealed class ParslPlugin : IActivityPlugin
 
         folder.Delete();
         journal?.Read();
-        return journal is null ? outcome : _earlier!.Close(context, journal.GetOutcome());
+        return journal is null ? outcome : _earlier!.Close(context, journal.GetOutcome(context.Spec));
     }
 
     private ProcessSpec ProcessOf(ActivityContext context, ParslFolder folder, ElementJournal? journal)

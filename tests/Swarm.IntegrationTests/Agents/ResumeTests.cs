@@ -123,6 +123,42 @@ public sealed class ResumeTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_resumed_array_runs_only_its_failed_elements_unless_it_has_changed_or_is_forced()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        string line = $"echo {{n}} >> '{Journal}'; [ {{n}} != 20 ] || [ $SWARM_MEMORY_MIB = 300 ] || exit 1; "
+            + "mkdir -p out; echo {n} > out/{n}";
+        ActivitySpec sweep = Step("sweep", "", "out") with
+        {
+            Plugin = "map",
+            Arguments = ["sh", "-c", line],
+            Options = new Dictionary<string, string> { ["each"] = "n\n10\n20\n30", ["continue"] = "yes" },
+        };
+        ActivitySpec edited = sweep with { Environment = new Dictionary<string, string> { ["EDITED"] = "1" } };
+        (ActivitySpec Step, string Runs)[] rounds =
+        [
+            (sweep, "10 20 30"),
+            (sweep, "20"),
+            (edited, "10 20 30"),
+            (edited with { IsForced = true }, "10 20 30"),
+            (edited with { Resources = new Resources(1000, 300 << 20) }, "20"),
+        ];
+
+        CampaignQueries? last = null;
+        foreach ((ActivitySpec step, string runs) in rounds)
+        {
+            last = await alpha.RunAsync(Graph(last, [], step));
+
+            Assert.Equal(runs, string.Join(' ', TakeRuns()));
+            Assert.Matches(last.State == ActivityState.Failed ? @"failed: 1 \[n=20] " : "^$", last.RootCauseMessage);
+        }
+
+        Assert.Equal("10\n", alpha.Read($"campaigns/{last!.Graph.Id}/sweep/out/10"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_repeatable_result_with_a_warning_is_not_reused()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -94,7 +94,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(
             Job($"echo {{n}} >> {ran}; [ {{n}} != d ]", ("each", "n\na\nb\nc\nd\ne"))));
 
-        Assert.Equal("1 of 5 elements failed: 3 (exit code 1)", failed.Message);
+        Assert.Equal("1 of 5 elements failed: 3 [n=d] (exit code 1)", failed.Message);
         Assert.Equal(["a", "b", "c", "d", "e"], File.ReadAllLines(ran).Order());
     }
 

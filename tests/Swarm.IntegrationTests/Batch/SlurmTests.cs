@@ -190,7 +190,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Of(graph, "job"));
         await _site.Succeed(Orders.Of(graph, "job", attempt: 2));
 
-        Assert.Equal("1 of 5 elements failed: 3 (exit code 1)", failed.Message);
+        Assert.Equal("1 of 5 elements failed: 3 [n=d] (exit code 1)", failed.Message);
         Assert.Equal(["a", "b", "c", "d", "d", "e"], (await File.ReadAllLinesAsync(runs)).Order());
         Assert.Equal("a\n", _site.Read($"campaigns/{graph.Id}/job/0"));
     }

@@ -185,7 +185,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
         ActivityOutcome.Failed failed = await _site.Fail(
             Orders.Single(Spec("dask", ["sh", "-c", line], "out", each, ("tries", "2"), s_python)));
 
-        Assert.Equal("1 of 20 elements failed: 7 (exit code 3: no beam)", failed.Message);
+        Assert.Equal("1 of 20 elements failed: 7 [n=7] (exit code 3: no beam)", failed.Message);
     }
 
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py")]

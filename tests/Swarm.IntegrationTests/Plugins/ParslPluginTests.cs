@@ -109,7 +109,7 @@ public sealed class ParslPluginTests : IAsyncLifetime
             ("python", $"{RealPrefix()}/bin/python3"),
             (CommonOptions.Sandbox, "yes"))));
 
-        Assert.Equal("1 of 20 elements failed: 6 (exit code 3: no beam 6)", failed.Message);
+        Assert.Equal("1 of 20 elements failed: 6 [n=7] (exit code 3: no beam 6)", failed.Message);
     }
 
     // The image has no bash, no ps and no user names.

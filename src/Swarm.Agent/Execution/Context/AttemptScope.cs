@@ -45,6 +45,14 @@ internal sealed class AttemptScope
     internal IEnumerable<Workspace> EarlierWorkspaces => Enumerable.Range(0, Order.Attempt.Number).Skip(1)
         .Select(number => new Workspace(Services.Fabric.Folders, Order with { Attempt = new(number) }));
 
+    /// <summary>The place of the workspace of <see cref="RunOrder.Resumed"/>; null if its job may still run.</summary>
+    internal Workspace? ResumedWorkspace =>
+        Order.Resumed is var (activity, attempt)
+        && new Workspace(
+            Services.Fabric.Folders,
+            Order with { Activity = activity, Attempt = attempt, Adjusted = Order.Spec }) is var earlier
+        && !SavedJobHandle.IsIn(earlier.Root) ? earlier : null;
+
     /// <summary>Pins its inputs and outputs until its result is accepted or rejected.</summary>
     internal ContentPins.Scope Pins { get; }
 

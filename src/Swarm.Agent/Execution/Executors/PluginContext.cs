@@ -45,6 +45,7 @@ internal static class PluginContext
             HasOwnPath = staged.Software.Variables.Count > 0 || CampaignPaths.Of(order) is not null,
             DelegatedKey = order is { Spec.Delegated.Activity: var origin, Owner.Site: not null }
                 ? $"@{Digest.Of(Encoding.UTF8.GetBytes($"{order.Owner.Name} {origin}")).ToString()[^32..]}" : null,
+            Resumed = attempt.ResumedWorkspace is { } resumed ? (resumed.Order.Activity, resumed.Root) : null,
             Processes = keys,
             IsAdopted = order.IsAdopted && attempt.Handover.Inherited is null,
             Elapsed = attempt.Elapsed,

@@ -8,10 +8,13 @@ namespace Swarm.Agent.Execution.Stages;
 /// <summary>Discards the finished map elements or project jobs of earlier attempts whose inputs were changed.</summary>
 internal sealed class EarlierElements(AttemptScope attempt)
 {
+    private IEnumerable<Workspace> Workspaces => attempt.ResumedWorkspace is { } resumed
+        ? attempt.EarlierWorkspaces.Prepend(resumed) : attempt.EarlierWorkspaces;
+
     /// <summary>Makes the check that an agent may have been killed before.</summary>
     internal async ValueTask CheckSharedInputsAsync()
     {
-        foreach (InputWatch watch in attempt.EarlierWorkspaces.Where(earlier => earlier.CanBeContinued)
+        foreach (InputWatch watch in Workspaces.Where(earlier => earlier.CanBeContinued)
             .Select(attempt.Services.Staging.WatchFor))
         {
             watch.Resume();
@@ -22,7 +25,7 @@ internal sealed class EarlierElements(AttemptScope attempt)
     /// <summary>Finds elements that have edited or removed an input, which the new inputs would undo.</summary>
     internal async ValueTask CompareInputsAsync(StagedInputs inputs, CancellationToken cancellationToken)
     {
-        foreach (Workspace earlier in attempt.EarlierWorkspaces.Where(earlier => earlier.HasElements))
+        foreach (Workspace earlier in Workspaces.Where(earlier => earlier.HasElements))
         {
             foreach (PlannedFile file in inputs.Plans.SelectMany(files => files).Where(file => !file.IsDirectory))
             {

@@ -42,6 +42,9 @@ internal sealed class BidBuilder(
     // A longer activity gains nothing from being prefetched.
     private const long LongMicros = 300_000;
 
+    // What an array costs beyond a second run time at an agent that lacks its finished elements.
+    private const long LostElementsMicros = 10_000_000;
+
     // How long a pessimistic guess counts against an idle agent.
     private const long GuessMicros = 300_000;
 
@@ -405,6 +408,12 @@ internal sealed class BidBuilder(
         bool hasRoom =
             isPermitted && (Own(self.Agent).Submits(campaign.Spec(index)) || CanBegin(campaign, index, self));
         BidItem? item = hasRoom ? Price(campaign, index, context, self) : null;
+        if (item is { } priced && state.Ledger.Finder.FindFailedArray(campaign, index) is var (earlier, old)
+            && earlier.Activities[old].Holder.Agent != self.Agent)
+        {
+            item = priced with { MoveMicros = priced.MoveMicros + priced.RunMicros + LostElementsMicros };
+        }
+
         bool isOffered = item is { } terms && (room > 0 || IsWorthWaitingFor(campaign, terms, context.Lanes, self));
         return new Evaluation(campaign, index, isPermitted, isOffered ? item : null)
         {

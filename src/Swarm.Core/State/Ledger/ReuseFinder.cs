@@ -88,6 +88,44 @@ internal sealed class ReuseFinder(
         return check;
     }
 
+    /// <summary>The same task array where it last ran among the resumed campaigns, if it failed there.</summary>
+    /// <remarks>It guides only one agent's own work, so it is no replicated rule.</remarks>
+    internal (CampaignRecord Campaign, int Index)? FindFailedArray(CampaignRecord campaign, int index)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        if (campaign.Reuse.Resumes is null || spec.IsForced
+            || !spec.Options.Keys.Any(option => option is "each" or "count" or "elements"))
+        {
+            return null;
+        }
+
+        foreach (CampaignRecord earlier in ResumedBy(campaign))
+        {
+            if (!earlier.Graph.TryFind(spec.Name, out int old))
+            {
+                continue;
+            }
+
+            // The elements of a canceled array may still be writing.
+            ActivityRecord record = earlier.Activities[old];
+            if (record.State is not (ActivityState.Skipped or ActivityState.Canceled) || record.Holder != default
+                || earlier.Graph.Activities[old].IsForced)
+            {
+                return record.State == ActivityState.Failed ? (earlier, old) : null;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The last attempt of that array, if nothing has changed that its elements depend on.</summary>
+    internal ResumedAttempt? FindElements(CampaignRecord campaign, int index) =>
+        FindFailedArray(campaign, index) is var (earlier, old)
+        && new Fingerprint(campaign, index, protocol(), ignoresUserPaths: true)
+            .Matches(new Fingerprint(earlier, old, protocol(), ignoresUserPaths: true))
+        && CheckOrderingDependencies(campaign, campaign.Graph.Activities[index], earlier) is null
+            ? new ResumedAttempt(new ActivityId(earlier.Graph.Id, old), earlier.Activities[old].Attempt) : null;
+
     private static bool IsRepeatable(ActivitySpec spec) =>
         spec is { IsRepeatable: true, NeedsApproval: false }
         && spec.Outputs.Count + spec.OutputPatterns.Count > 0 && !spec.Outputs.Any(output => output is DataRef.Uri);
