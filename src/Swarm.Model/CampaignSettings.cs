@@ -14,6 +14,9 @@ public sealed record CampaignSettings
     /// <summary>Its priority among the campaigns of its owner; higher runs first. The default is 0.</summary>
     public int Priority { get; init; }
 
+    /// <summary>The number of failed activities at which its other work is canceled; 0 for no limit.</summary>
+    public int StopAfterFailures { get; init; }
+
     /// <summary>The earlier campaign whose unchanged results are reused; null for none.</summary>
     public CampaignId? ResumeFrom { get; init; }
 

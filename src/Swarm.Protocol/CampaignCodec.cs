@@ -68,6 +68,7 @@ public static class CampaignCodec
         piece.KeptAtSite.AddRange(graph.Settings.KeptAtSite.Select(ActivityWriter.TextOf));
         piece.Open = graph.Settings.IsOpen;
         piece.Launch = LaunchCodec.Encode(graph.Settings.Launch);
+        piece.StopAfterFailures = graph.Settings.StopAfterFailures;
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

@@ -23,6 +23,8 @@ internal sealed class CampaignReader
     private static readonly uint s_stays =
         WireFormat.MakeTag(V1.Campaign.StaysAtSiteFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_open = WireFormat.MakeTag(V1.Campaign.OpenFieldNumber, WireFormat.WireType.Varint);
+    private static readonly uint s_stop =
+        WireFormat.MakeTag(V1.Campaign.StopAfterFailuresFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_metadata = Tag(V1.Campaign.MetadataFieldNumber);
     private static readonly uint s_inputMetadata = Tag(V1.Campaign.InputMetadataFieldNumber);
     private static readonly MapField<string, string>.Codec s_pairs =
@@ -142,6 +144,10 @@ internal sealed class CampaignReader
         else if (tag == s_open)
         {
             _settings = _settings with { IsOpen = input.ReadBool() };
+        }
+        else if (tag == s_stop)
+        {
+            _settings = _settings with { StopAfterFailures = input.ReadInt32() };
         }
         else if (tag == s_kept)
         {

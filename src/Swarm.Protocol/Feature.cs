@@ -127,6 +127,12 @@ internal sealed record Feature(string Name, string Description)
         IsUsedByRequest = request => request is V1.AppendRequest or V1.ProgramRequest,
     };
 
+    /// <summary>It needs protocol 24, because an older agent would let the campaign go on.</summary>
+    internal static Feature FailureLimits { get; } = new("failure-limits", "stopping after a number of failures")
+    {
+        IsUsedByCampaign = campaign => campaign.Settings.StopAfterFailures != 0,
+    };
+
     /// <summary>The features of an activity that need protocol 24.</summary>
     internal static IReadOnlyList<Feature> StartControls { get; } =
     [
@@ -225,6 +231,7 @@ internal sealed record Feature(string Name, string Description)
         WorkerGroups,
         OpenCampaigns,
         .. StartControls,
+        FailureLimits,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -54,6 +54,12 @@ public sealed partial class Campaign
     /// </summary>
     public int Priority { get; set; }
 
+    /// <summary>
+    /// When this many activities have failed after their retries, the others are canceled and the campaign fails. The
+    /// default is 0, with which all work runs that does not depend on a failure.
+    /// </summary>
+    public int StopAfterFailures { get; set; }
+
     internal string File { get; }
 
     internal MetadataDraft Annotations { get; } = new();

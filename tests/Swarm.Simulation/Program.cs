@@ -38,6 +38,7 @@ using Swarm.Simulation.Sites;
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
 //   starts                                                                     at most once, and pauses
+//   stops                                                                      a limit on failures
 //   programs                                                                   a program in the swarm, and its host
 //   moves                                                                      a resume in a moved project
 //   leases                                                                     long work through each kind of outage
@@ -64,6 +65,7 @@ try
         ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["starts"] => StartCommand.RunAll(Console.WriteLine),
+        ["stops"] => StopCommand.Run(Console.WriteLine),
         ["programs"] => ProgramCommand.RunAll(Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),

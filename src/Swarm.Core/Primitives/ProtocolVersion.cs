@@ -146,6 +146,9 @@ public static class ProtocolVersion
     /// <summary>A replica of the log that has lost its store is rebuilt under its agent's name.</summary>
     public const int RebuiltReplicas = 24;
 
+    /// <summary>A campaign can stop after a number of failed activities.</summary>
+    public const int FailureLimits = 24;
+
     /// <summary>The ledger decides by the facts of an outcome or a note, and no longer reads its text.</summary>
     public const int TypedStatus = 24;
 

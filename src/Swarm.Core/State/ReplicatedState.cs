@@ -249,6 +249,7 @@ internal sealed partial class ReplicatedState
             Sites.ReviewLeases(BrokerMicros);
         }
 
+        Ledger.StopAfterFailures(result);
         Ledger.WakeDue(result);
         Ledger.ReleaseUnblocked(result);
         HookTransitions.Settle(Ledger, result);

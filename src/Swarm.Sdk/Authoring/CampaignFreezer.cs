@@ -172,6 +172,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
             new CampaignSettings
             {
                 Priority = campaign.Priority,
+                StopAfterFailures = campaign.StopAfterFailures,
                 StaysAtSite = campaign.StaysAtSite,
                 KeptAtSite = kept,
                 IsOpen = open is not null,
@@ -179,6 +180,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
             activities,
             files,
             (what, remedy) => _problems.Add(new CampaignProblem(null, what, remedy)));
+        if (FailureLimit.FindProblem(settings) is { } unusable)
+        {
+            _problems.Add(unusable);
+        }
+
         if (campaign.MapActivities > Batches.MaxActivities)
         {
             settings = settings with

@@ -50,7 +50,7 @@ internal sealed class OpenDraft
         Warnings.Clear();
         Calls.BeginPart();
         string settings = $"{_campaign.Priority} {_campaign.StaysAtSite} {_campaign.KeptAtSite.Count} "
-            + $"{_campaign.Resumes} {_campaign.Annotations.Changes}";
+            + $"{_campaign.Resumes} {_campaign.Annotations.Changes} {_campaign.StopAfterFailures}";
         if (Graph is not null && settings != _settings)
         {
             Problems.Add(new(null, "a setting of the campaign has changed", "make it before the first await"));

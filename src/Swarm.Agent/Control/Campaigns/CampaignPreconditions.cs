@@ -43,6 +43,16 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, Feature.OpenCampaigns.Description, ProtocolVersion.OpenCampaigns);
         }
 
+        if (FailureLimit.FindProblem(graph.Settings) is { } problem)
+        {
+            throw new CampaignInvalidException([problem]);
+        }
+
+        if (Feature.FailureLimits.IsUsedByCampaign!(graph))
+        {
+            RequireProtocol(reading, Feature.FailureLimits.Description, ProtocolVersion.FailureLimits);
+        }
+
         if (graph.Settings.Launch is not null)
         {
             RequireProtocol(reading, Feature.LaunchRecords.Description, ProtocolVersion.Pipelines);
