@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Swarm.Agent.Workers.Node;
-using Swarm.IntegrationTests.Staging;
+using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
