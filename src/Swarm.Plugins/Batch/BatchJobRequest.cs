@@ -105,7 +105,8 @@ internal sealed partial class BatchJobRequest
             ? [shell, "-c", new Shell.BashScript(shell, _activity.Arguments[0]).Text]
             : Function.BundledRuntime.Resolve(arguments);
         string run = enclosure is { IsContainer: true } ? "exec" : JobScript.RunFunction;
-        return $"{run} {JobScript.Quote([.. Words("launcher"), .. enclosure?.Words ?? [], .. program])}";
+        string[] launcher = [.. Words("launcher"), .. JobSignals.TaskPrefixOf(_activity)];
+        return $"{run} {JobScript.Quote([.. launcher, .. enclosure?.Words ?? [], .. program])}";
     }
 
     [GeneratedRegex("^(srun|mpirun|mpiexec)( (-np? [0-9]+|--ntasks=[0-9]+|--mpi=[a-z0-9_]+))*$")]

@@ -28,6 +28,7 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             Script = order.Script,
             WorkingDirectory = Path.GetDirectoryName(order.Script)!,
             SystemLogPath = Path.ChangeExtension(order.Script, ".log"),
+            WritesOwnLog = true,
             Needs = new BatchJobRequest(order.Needs, system).Needs,
         };
         (string? id, string refusal) = await queue.SubmitAsync(

@@ -317,8 +317,14 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         try
         {
             ControllerWait wait = Queue.WaitOf(context);
+            void OnRefused(string why, bool isUserLimit)
+            {
+                Pilots.Refused[job.Name] = why;
+                wait.OnRefused(why, isUserLimit);
+            }
+
             (string? id, string refusal) =
-                await Queue.SubmitAsync(job, earlier, wait.OnRefused, wait.OnSilent, tryShrink, cancellationToken);
+                await Queue.SubmitAsync(job, earlier, OnRefused, wait.OnSilent, tryShrink, cancellationToken);
             if (id is not null)
             {
                 await TryRememberAsync(context, string.Join(' ', [job.Name, .. earlier, id]));
@@ -331,6 +337,10 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             script.Close();
             await CancelAsync(job.Name, [], earlier);
             throw;
+        }
+        finally
+        {
+            Pilots.Refused.TryRemove(job.Name, out _);
         }
     }
 

@@ -33,6 +33,12 @@ internal interface IBatchSystem
     /// <summary>The limit on arrays that a refusal names.</summary>
     ArrayLimit LimitIn(string error) => ArrayLimit.None;
 
+    /// <summary>Whether quotes in the option <c>flags</c> are part of this system's own syntax.</summary>
+    bool KeepsQuotes => false;
+
+    /// <summary>The same request in the form that a site's refusal asks for; null if there is none.</summary>
+    JobRequirements? Rephrase(JobRequirements needs, string refusal) => null;
+
     /// <summary>Shell lines for the job's script, before the activity's variables are set.</summary>
     string Prologue(JobRequirements needs, IReadOnlyList<string> launcher) => "";
 

@@ -21,10 +21,6 @@ internal sealed class JobMonitor(
     // A job must be missing or unsatisfiable in this many consecutive listings before it is given up.
     private const int Strikes = 3;
 
-    // Where memory is polled rather than enforced by cgroups, the job's state only shows a signal.
-    private static readonly string[] s_outOfMemory =
-        ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
-
     private readonly string _name = BatchPlugin.NameOf(context);
     private JobRequirements? _needs;
 
@@ -230,7 +226,7 @@ internal sealed class JobMonitor(
         }
 
         string systemLog = index is null ? Tail(script.SystemLogPath) : "";
-        if (s_outOfMemory.Any(phrase => systemLog.Contains(phrase, StringComparison.OrdinalIgnoreCase)))
+        if (BatchText.ShowsMemoryKill(systemLog))
         {
             status = status with { Code = ErrorCode.OutOfMemory };
         }

@@ -16,6 +16,7 @@ internal sealed class NodeRunners(AgentFolders folders, int gpus, TimeProvider t
     private readonly Dictionary<Raw.Execution, ProcessRunner> _runners = [];
     private readonly PidRegistry _records = new(folders);
     private readonly GpuPool _gpus = GpuPool.OfHost(gpus);
+    private readonly WarningRelay _warnings = new();
 
     /// <summary>The memory that all programs may use together; 0 for no limit.</summary>
     internal long MemoryBytes { get; init; }
@@ -31,6 +32,7 @@ internal sealed class NodeRunners(AgentFolders folders, int gpus, TimeProvider t
         ?? (_runners[settings] = new ProcessRunner(LinkCodec.Read(settings), _records, time)
         {
             Gpus = _gpus,
+            Warnings = _warnings,
             Skew = new SignalSkew(isPreemptible: true, time),
         });
 
@@ -38,5 +40,6 @@ internal sealed class NodeRunners(AgentFolders folders, int gpus, TimeProvider t
     {
         Array.ForEach([.. _runners.Values], runner => runner.Dispose());
         _records.Dispose();
+        _warnings.Dispose();
     }
 }

@@ -54,17 +54,17 @@ internal sealed partial class LocalRunQueue(
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
     private IEnumerable<Run> OnOwnCores =>
-        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, Worker: null, IsParked: false });
+        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, IsOnOwnCores: true });
 
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
 
     internal WorkerTable Workers => workers;
 
     /// <summary>The number of started runs.</summary>
-    internal int Running => _runs.Count - _queue.Count;
+    internal int Running => _runs.Count - Queued;
 
     /// <summary>The number of queued runs.</summary>
-    internal int Queued => _queue.Count;
+    internal int Queued => _queue.Count + CountWaitingJobs();
 
     /// <summary>The resources of the runs on the agent's own cores.</summary>
     internal Resources Used => _used;
@@ -193,6 +193,11 @@ internal sealed partial class LocalRunQueue(
     {
         Run run = Create(activity, attempt, now);
 
+        if (run.IsClusterJob)
+        {
+            return;
+        }
+
         // A reuse check needs no resources, so it waits for no other run.
         _queue.Insert(run.Order.Reuse is null ? _queue.Count : 0, run);
         _queued = _queued.Plus(run.Order.Spec.Resources);
@@ -206,15 +211,27 @@ internal sealed partial class LocalRunQueue(
         RunOrder order = campaign.OrderOf(activity.Index, attempt, state.View) with
         {
             MayLogValue = state.Views.Protocol >= ProtocolVersion.LoggedValues && campaign.HasRoomForValues,
+            Resumed = state.Ledger.Finder.FindElements(campaign, activity.Index),
         };
-        return _runs[activity] = new Run(order, expected) { Since = now, ReportedAt = now };
+        Run run = _runs[activity] = new Run(order, expected)
+        {
+            Since = now,
+            ReportedAt = now,
+            IsClusterJob = campaign.Activities[activity.Index].IsClusterJob,
+        };
+        if (run.IsClusterJob)
+        {
+            _jobs.Add(run);
+        }
+
+        return run;
     }
 
     private void Start(Run run, RunOrder order, Instant now, Outbox outbox)
     {
         // A campaign's program only waits for its steps, which may need all cores.
         run.IsParked = order.Spec.Steers is not null;
-        _used = run is { Worker: null, IsParked: false } ? _used.Plus(order.Spec.Resources) : _used;
+        _used = run.IsOnOwnCores ? _used.Plus(order.Spec.Resources) : _used;
         run.State = ActivityState.StagingIn;
         run.Since = now;
         if (run.Worker is { } worker)
@@ -232,6 +249,7 @@ internal sealed partial class LocalRunQueue(
     /// </summary>
     internal void StartWhatFits(MemberKey self, Instant now, Outbox outbox)
     {
+        SubmitJobs(self, now, outbox);
         _reserved = new Resources(0);
         for (int i = 0; i < _queue.Count;)
         {
@@ -357,6 +375,10 @@ internal sealed partial class LocalRunQueue(
         if (run.Worker is { } worker)
         {
             workers.OnEnded(worker, result, now);
+        }
+
+        if (run.Worker is not null || run.IsClusterJob)
+        {
             return;
         }
 
@@ -436,7 +458,7 @@ internal sealed partial class LocalRunQueue(
     /// <summary>Releases the runs that have not started.</summary>
     internal void ReleaseQueued(string reason)
     {
-        foreach (Run run in _queue.ToArray())
+        foreach (Run run in _queue.Concat(WaitingJobs).ToArray())
         {
             Release(run, ErrorCode.Draining, reason);
         }
@@ -543,6 +565,11 @@ internal sealed partial class LocalRunQueue(
     private void Remove(Run run)
     {
         _runs.Remove(run.Order.Activity);
+        if (run.IsClusterJob)
+        {
+            _jobs.Remove(run);
+        }
+
         if (run.State == ActivityState.Assigned && _queue.Remove(run))
         {
             _queued = _queued.Minus(run.Order.Spec.Resources);
@@ -560,7 +587,7 @@ internal sealed partial class LocalRunQueue(
         {
             workers.Release(worker, run.Reserved ?? run.Order.Spec.Resources);
         }
-        else if (run.State != ActivityState.Assigned)
+        else if (run.State != ActivityState.Assigned && !run.IsClusterJob)
         {
             _used = _used.Minus(run.Order.Spec.Resources);
         }
@@ -584,6 +611,10 @@ internal sealed partial class LocalRunQueue(
 
         /// <summary>What it has taken of that worker; null if it was adopted with its own needs.</summary>
         internal Resources? Reserved { get; set; }
+
+        internal bool IsClusterJob { get; init; }
+
+        internal bool IsOnOwnCores => Worker is null && !IsParked && !IsClusterJob;
 
         internal bool IsPrefetched { get; set; }
 

@@ -111,6 +111,9 @@ internal sealed class SlurmSystem : IBatchSystem
     public bool IsTransient(string error) => BatchText.ContainsAny(error, s_transient);
 
     /// <inheritdoc/>
+    public JobRequirements? Rephrase(JobRequirements needs, string refusal) => MemoryPerCore.For(needs, refusal);
+
+    /// <inheritdoc/>
     public bool IsUserJobLimit(string error) =>
         error.Contains("MaxSubmit", StringComparison.Ordinal)
         && !error.Contains("PerAccount", StringComparison.Ordinal);
