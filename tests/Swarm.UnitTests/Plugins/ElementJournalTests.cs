@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 using Swarm.Plugins.Map;
@@ -54,7 +55,7 @@ public sealed class ElementJournalTests : IDisposable
             ElementTally tally = new(journal, 2, NoProgress.Instance);
             tally.Add(0, PluginOutcome.Done);
             tally.Add(1, PluginOutcome.Done);
-            end = tally.Sum();
+            end = tally.Sum(new ActivitySpec { Name = "map", Plugin = "map" });
         }
 
         Assert.True(end.IsDone);
