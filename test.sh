@@ -123,10 +123,6 @@ fi
 build build dotnet build "${projects[@]}" -c Release -nologo -v quiet -clp:NoSummary
 
 cores=$(nproc)
-
-# The simulations have no deadlines, so they fill the time in which the other parts wait.
-# What a simulation allocates dies young, and it runs long enough for profiling to pay.
-hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
 is_native() { has end-to-end root browser && [ -e "$results/native" ]; }
 is_native || start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
@@ -151,6 +147,10 @@ fi
 ! needs Demo || build demo ./demo.sh --build-only
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
 ! needs Packages || build packages tests/build-packages.sh
+
+# The simulations have no deadlines, so they fill the time in which the end-to-end tests wait. The builds leave none.
+# What a simulation allocates dies young, and it runs long enough for profiling to pay.
+hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
 finish unit
 
 start_tests end-to-end 0 EndToEndTests $((cores + 6)) scripts/as-user.sh scripts/with-compiler.sh
