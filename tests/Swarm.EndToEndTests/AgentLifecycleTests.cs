@@ -54,7 +54,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
             () => ports.All(port => File.ReadAllText("/proc/net/unix").Contains($"@swarm-port-{port}\n")),
             s_limit,
             "the test's home has claimed the ports");
-        Assert.All(ports, port => Assert.True(PortClaim.Exists(port)));
+        Assert.All(ports, port => Assert.False(PortClaim.TryTake(port)));
     }
 
     [RequiresTool("nats-server")]

@@ -13,14 +13,14 @@ internal static class FreePort
     private const int Last = 31_999;
     private const int MaxTries = 100;
 
-    /// <summary>A port that is free now at all addresses of this host, and that nobody has claimed.</summary>
+    /// <summary>Claims a port that is free now at all addresses of this host, until this process ends.</summary>
     /// <exception cref="SwarmException">A hundred ports were all in use.</exception>
     internal static int Find()
     {
         for (int i = 0; i < MaxTries; i++)
         {
             int port = Random.Shared.Next(First, Last + 1);
-            if (IsFree(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, port) && !PortClaim.Exists(port))
+            if (IsFree(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, port) && PortClaim.TryTake(port))
             {
                 return port;
             }

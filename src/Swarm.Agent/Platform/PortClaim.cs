@@ -23,13 +23,6 @@ public static class PortClaim
         return true;
     }
 
-    /// <summary>Whether a process has claimed a port.</summary>
-    internal static bool Exists(int port)
-    {
-        using Socket? claim = Open(port);
-        return claim is null;
-    }
-
     private static Socket? Open(int port)
     {
         Socket claim = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -27,6 +27,7 @@ internal sealed class ReplicaOffers(
     private static readonly TimeSpan s_linkTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
+    private readonly Dictionary<string, int> _claimed = [];
     private (DateTime KeyWritten, ByteString? Request) _checked;
 
     /// <summary>Replaces this replica's request for an issuer grant if an enrolment has replaced the key.</summary>
@@ -165,14 +166,23 @@ internal sealed class ReplicaOffers(
 
     private int PortOf(int? configured, string key, int taken)
     {
+        IPAddress address = IPAddress.Parse(options.Listen);
         if (configured is { } port)
         {
-            return port is > 0 and <= ushort.MaxValue && port != taken
-                && FreePort.IsFree(IPAddress.Parse(options.Listen), port)
+            return port is > 0 and <= ushort.MaxValue && port != taken && FreePort.IsFree(address, port)
                 ? port : throw Refuse($"port {port} is in use or invalid: choose another for {key}");
         }
 
-        return Enumerable.Range(0, 10).Select(_ => FreePort.Find()).First(free => free != taken);
+        // A claim lasts as long as the process, so repeated offers share one.
+        lock (_gate)
+        {
+            if (!_claimed.TryGetValue(key, out int claimed) || !FreePort.IsFree(address, claimed))
+            {
+                _claimed[key] = Enumerable.Range(0, 2).Select(_ => FreePort.Find()).First(free => free != taken);
+            }
+
+            return _claimed[key];
+        }
     }
 
     private static SwarmException Refuse(string reason) => new(ErrorCode.BrokerUnavailable, reason);
