@@ -18,17 +18,19 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
     private const string AsJob = """.By("slurm")""";
     private const string OnWorker = """.On("group:cpu")""";
 
-    // A second signal would end the sleep in save, and nothing would be saved.
+    // A second signal would end the sleep in save, and nothing would be saved. Slurm may end the idle sleep first.
     private const string Training = """
         set -- $(cat state 2>/dev/null)
         [ $# -lt $legs ] || { echo "$@"; exit; }
         save() { kill $idle 2>/dev/null; sleep 2 && echo $1 >> state; exit 85; }
-        sleep 600 >/dev/null 2>&1 &
-        idle=$!
         trap 'save TERM' TERM
         trap 'save USR1' USR1
-        : > ready-$#-$SWARM_ACTIVITY
-        wait
+        while :; do
+          sleep 600 >/dev/null 2>&1 &
+          idle=$!
+          : > ready-$#-$SWARM_ACTIVITY
+          wait
+        done
         """;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);

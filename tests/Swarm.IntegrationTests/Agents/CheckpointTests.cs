@@ -109,7 +109,8 @@ public sealed class CheckpointTests
     public async Task Only_a_Pegasus_job_continues_from_what_a_failed_attempt_left()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
-        const string Legs = "printf x >> state; cp state result; case $SWARM_ATTEMPT in 1) exit 85;; 2) kill $$;; esac";
+        const string Legs =
+            "printf x >> state; cp state result; case $SWARM_ATTEMPT in 1) exit 1;; 2) kill -KILL $$;; esac";
         ActivitySpec spec =
             Orders.Sh("legs", Legs, "result") with { Retries = 2, Checkpoint = new CheckpointPolicy(["state"]) };
         CampaignSettings plain = new();
