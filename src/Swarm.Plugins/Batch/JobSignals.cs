@@ -154,7 +154,8 @@ internal static class JobSignals
 
     // A trap interrupts 'wait', which gives 127 if it has returned the status before. Bash can lose the status of a
     // child that ends at that moment, and would then wait for ever. A script's shell usually dies of the signal at
-    // once, while its programs are still saving their state.
+    // once, while its programs are still saving their state. A sender that begins with the youngest process may not
+    // have reached the supervisor by then, so it gets the second that SignalSkew allows.
     private const string Supervision = $$"""
         swarm_wait() {
           if [ "$BASH_VERSION" ] && [ "$swarm_asked$swarm_warned" ] && ! kill -0 $1; then
@@ -173,6 +174,9 @@ internal static class JobSignals
             [ $swarm_status -gt 128 ] && [ "$swarm_pending" ] || break
           done
           swarm_program=
+          case " {{StopNumbers}} {{WarningNumbers}} " in *" $((swarm_code - 128)) "*)
+            for _ in 1 2 3 4 5; do [ "$swarm_asked$swarm_warned" ] || swarm_pause; done
+          esac
           while [ "$swarm_asked" ] || { [ "$swarm_warned" ] && [ $swarm_code -gt 128 ]; }; do
             swarm_forward
             swarm_find

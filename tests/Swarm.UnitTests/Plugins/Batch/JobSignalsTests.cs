@@ -11,6 +11,7 @@ public sealed class JobSignalsTests
     [Trait("Tier", "Full")]
     [InlineData("TERM $swarm_of", 143)]
     [InlineData("TERM 0", 143)]
+    [InlineData("TERM $PPID; while kill -0 $PPID 2>/dev/null; do :; done; kill -TERM $swarm_of", 143)]
     [InlineData("USR1 $swarm_of", 85)]
     [InlineData("USR1 0", 138)]
     public async Task Under_Bash_a_program_in_a_pipe_gets_a_signal_once_and_is_awaited(string signal, int exitCode)
