@@ -12,6 +12,7 @@ internal sealed class OverlappingRunner(
     private const double TicksPerSecond = 100;
     private const int SlowTestLength = 10;
     private const int SlowClassLength = 20;
+    private const int LongWaitLength = 100;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(4);
     private static readonly ConcurrentStack<IAsyncDisposable> s_shared = [];
@@ -65,7 +66,8 @@ internal sealed class OverlappingRunner(
 
     private static bool IsSlow(IXunitTestCase test) => test.Traits.GetValueOrDefault("Tier")?.Contains("Full") == true;
 
-    private static int LengthOf(IXunitTestCase test) => IsSlow(test) ? SlowTestLength : 1;
+    private static int LengthOf(IXunitTestCase test) =>
+        test.Traits.ContainsKey("Waits") ? LongWaitLength : IsSlow(test) ? SlowTestLength : 1;
 
     // The columns nice and idle: work of a low priority gives way to a test.
     private static double ReadFreeSeconds()

@@ -10,6 +10,7 @@ namespace Swarm.EndToEndTests;
 /// same signals, and a row ends only when its checkpoint has recorded each of them once.
 /// </summary>
 [Trait("Tier", "Full")]
+[Trait("Waits", "Minutes")]
 public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime
 {
