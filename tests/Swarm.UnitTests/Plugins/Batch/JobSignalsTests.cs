@@ -11,10 +11,11 @@ public sealed class JobSignalsTests
     [Trait("Tier", "Full")]
     [InlineData("TERM $swarm_of", 143)]
     [InlineData("TERM 0", 143)]
-    [InlineData("TERM $PPID; while kill -0 $PPID 2>/dev/null; do :; done; kill -TERM $swarm_of", 143)]
+    [InlineData("TERM $PPID; while kill -0 $PPID 2>/dev/null; do :; done; kill -TERM $swarm_of", 143, "sh")]
     [InlineData("USR1 $swarm_of", 85)]
     [InlineData("USR1 0", 138)]
-    public async Task Under_Bash_a_program_in_a_pipe_gets_a_signal_once_and_is_awaited(string signal, int exitCode)
+    public async Task A_program_in_a_pipe_gets_a_signal_once_and_is_awaited(
+        string signal, int exitCode, string shell = "bash --posix")
     {
         // It sends the signal when the supervisor has its second child, the witness.
         string program = $"""
@@ -26,7 +27,7 @@ public sealed class JobSignalsTests
         string script = $"{JobSignals.Functions}{JobSignals.FindByVariable}{JobSignals.RunArguments}"
             + "echo \"ended with $swarm_code\" >&2";
         string[] step = ["bash", "-ec", "set -o pipefail; sh -c \"$0\" | cat; :", program];
-        ProcessStartInfo start = new("setsid", ["bash", "--posix", "-c", script, "swarm", .. step])
+        ProcessStartInfo start = new("setsid", [.. shell.Split(' '), "-c", script, "swarm", .. step])
         {
             RedirectStandardError = true,
         };
