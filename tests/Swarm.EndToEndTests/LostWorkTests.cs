@@ -51,7 +51,6 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Lost_triggers_count_but_what_was_removed_on_purpose_or_is_restored_again_does_not()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

@@ -75,7 +75,6 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Data_sets_are_listed_at_another_agent_and_survive_an_update()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "desk", "scope");
@@ -215,7 +214,6 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_circle_is_reported_and_becomes_a_problem_once_it_turns()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");

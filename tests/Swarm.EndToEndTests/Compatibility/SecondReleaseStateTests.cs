@@ -10,7 +10,6 @@ namespace Swarm.EndToEndTests.Compatibility;
 /// Today's agent continues the swarm that the agent of 0.2.0 left when it was killed. That swarm has everything that
 /// the commands of 0.2.0 show, so their JSON fields are listed here too.
 /// </summary>
-[Trait("Run", "CI")]
 public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

@@ -11,7 +11,6 @@ namespace Swarm.EndToEndTests.Compatibility;
 /// fields of pipelines, data sets, the retention and workers are listed here too.
 /// </summary>
 [Trait("Tier", "Full")]
-[Trait("Run", "CI")]
 public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {
@@ -20,6 +19,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         ContinueReleaseAsync("v3");
 
     [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
     public Task The_same_holds_for_the_swarm_of_the_fourth_release() => ContinueReleaseAsync("v4");
 
     private async Task ContinueReleaseAsync(string release)

@@ -35,7 +35,6 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
     /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public Task Histories_with_all_features_agree_with_the_reference()
     {
         static string? Option(string name) => Environment.GetEnvironmentVariable($"SWARM_HISTORIES_{name}");

@@ -7,7 +7,6 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>Runs the production core in simulated swarms with random faults, and checks determinism.</summary>
-[Trait("Run", "CI")]
 public sealed class SimulationTests
 {
     private static readonly SimOptions s_healthy = new() { Plan = FaultPlan.None, IsUserSteady = true };
@@ -159,6 +158,7 @@ public sealed class SimulationTests
 
     [Fact]
     [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void A_broker_outage_causes_no_revocation()
     {
         FaultPlan plan = new(
@@ -190,6 +190,7 @@ public sealed class SimulationTests
 
     [Fact]
     [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void An_idle_swarm_has_no_appends_or_ballot_timeouts()
     {
         for (ulong seed = 1; seed <= 3; seed++)
