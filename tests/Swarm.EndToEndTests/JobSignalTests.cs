@@ -20,10 +20,14 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
     private const string OnWorker = """.On("group:cpu")""";
 
     // A second signal would end the sleep in save, and nothing would be saved. Slurm may end the idle sleep first.
+    // At a time limit, Slurm itself signals the tasks of srun twice.
     private const string Training = """
         set -- $(cat state 2>/dev/null)
         [ $# -lt $legs ] || { echo "$@"; exit; }
-        save() { kill $idle 2>/dev/null; sleep 2 && echo $1 >> state; exit 85; }
+        save() {
+          case $SWARM_ACTIVITY in job-srun | job-launcher) trap '' TERM ;; esac
+          kill $idle 2>/dev/null; sleep 2 && echo $1 >> state; exit 85
+        }
         trap 'save TERM' TERM
         trap 'save USR1' USR1
         while :; do
