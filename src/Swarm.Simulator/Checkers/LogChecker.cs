@@ -23,6 +23,9 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
     /// <summary>The number of applied decisions.</summary>
     internal int Decisions { get; private set; }
 
+    // The view before an entry. Offers of workers change its capabilities without installing a new one.
+    private MemberView _viewWithWorkers = MemberView.None;
+
     /// <summary>The number of accepted results.</summary>
     internal int Results => _lifecycles.Results;
 
@@ -57,7 +60,8 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
         LogEntry allowed = isApplied && entry.Event is LogEntry.Assigned decided
             ? _shares.Apply(decided, events, queries) : entry.Event;
         _lifecycles.Protocol = Protocol;
-        wrong ??= _lifecycles.Check(entry with { Event = allowed }, events, isApplied, _views.View);
+        wrong ??= _lifecycles.Check(entry with { Event = allowed }, events, isApplied, _viewWithWorkers);
+        _viewWithWorkers = queries.View;
         MemberView before = _views.View;
         wrong ??= _views.Check(entry, isApplied, queries);
         wrong ??= _protocol.Check(entry, isApplied, queries);
