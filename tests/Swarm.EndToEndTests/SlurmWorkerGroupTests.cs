@@ -332,7 +332,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         await RunAsync(_swarm.Home, $$"""
             var c = new Swarm.Sdk.Campaign("ranks");
             var first = c.Step("mpirun").Bash("{{launch}} > x; cp x {{answer}}").Needs(cores: 2).Writes("x");
-            c.Step("direct").Bash("srun -n 2 {{program}} & wait").Needs(cores: 2).Reads(first.Output);
+            c.Step("direct").Bash("/usr/bin/srun -n 2 {{program}} & wait").Needs(cores: 2).Reads(first.Output);
             await c.DispatchAsync();
             """);
 

@@ -13,7 +13,7 @@ public sealed class LauncherGuardTests
     [Theory]
     [InlineData("srun -n 2 solver")]
     [InlineData("srun solver >/dev/null 2>&1 & wait")]
-    [InlineData("SLURM_JOB_ID=7 srun solver || true")]
+    [InlineData("PATH= ./srun solver || true")]
     public async Task Srun_fails_the_step_whatever_its_script_does_with_the_exit_code(string line)
     {
         SwarmException refusal = await Assert.ThrowsAsync<SwarmException>(() => RunAsync(line));
@@ -22,7 +22,6 @@ public sealed class LauncherGuardTests
     }
 
     [Theory]
-    [InlineData("srun --mpi=list", "--mpi=list\n")]
     [InlineData("SLURM_JOB_ID=8 srun --ntasks=2 solver", "--ntasks=2 solver\n")]
     [InlineData("cat $HYDRA_HOST_FILE; echo $OMPI_MCA_orte_set_default_slots", "localhost:3\n3\n")]
     public async Task Other_launches_go_on(string line, string output) => Assert.Equal(output, await RunAsync(line));
@@ -34,12 +33,13 @@ public sealed class LauncherGuardTests
     {
         using TempFolder folder = new();
         string site = Directory.CreateDirectory(folder.Below("site")).FullName;
-        File.CreateSymbolicLink(Path.Combine(site, "srun"), "/bin/echo");
+        File.WriteAllText(Path.Combine(site, "srun"), "#!/bin/sh\n\"$SLURM_PROLOG\"\necho \"$@\"\n");
+        File.SetUnixFileMode(Path.Combine(site, "srun"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         ProcessSpec step = new()
         {
             FileName = "/bin/sh",
             Arguments = ["-c", line],
-            WorkingDirectory = "/",
+            WorkingDirectory = site,
             Environment = new Dictionary<string, string> { ["PATH"] = $"{site}:/usr/bin:/bin" },
         };
         return (await LauncherGuard.Of(folder.Below("worker"), _ => "7")!.RunAsync(step, 3, StartAsync)).OutputTail;
@@ -49,6 +49,7 @@ public sealed class LauncherGuardTests
     {
         ProcessStartInfo start = new(step.FileName, step.Arguments)
         {
+            WorkingDirectory = step.WorkingDirectory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };

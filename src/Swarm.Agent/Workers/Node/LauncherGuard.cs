@@ -6,8 +6,9 @@ namespace Swarm.Agent.Workers.Node;
 
 /// <summary>
 /// Keeps the launchers of parallel programs within a step's share of its worker's Slurm job. <c>mpirun</c> gets the
-/// step's cores as its slots. <c>srun</c> is refused: it would submit another job, or take the cores of other steps.
+/// step's cores as its slots. <c>srun</c> is refused, because its tasks would take the cores and memory of other steps.
 /// </summary>
+/// <remarks><c>srun</c> itself runs the check, as its prolog, so it does not matter how a script finds it.</remarks>
 /// <param name="folder">A folder for its files.</param>
 /// <param name="job">The id of the worker's job.</param>
 internal sealed class LauncherGuard(string folder, string job)
@@ -16,31 +17,19 @@ internal sealed class LauncherGuard(string folder, string job)
         "it calls srun, which cannot keep to one step's share of a worker's job; make the step a batch job with "
         + ".By(\"slurm\"), or start its ranks on this node with mpirun";
 
-    // Names the file that the stand-in for srun creates. A script may hide an exit code, as in 'srun a & wait'.
+    // Names the file that the prolog creates. A script may hide an exit code, as in 'srun a & wait'.
     private const string MarkVariable = "SWARM_SRUN_MARK";
 
     private static readonly Lock s_writing = new();
 
-    private string Programs => Path.Combine(folder, "bin");
-
-    // A step may ask for srun's version, or get a job of its own with salloc or sbatch.
-    private string Script => $$"""
+    // srun starts its tasks whatever its prolog returns, and also after SIGTERM. A step may get a job of its own with
+    // salloc or sbatch.
+    private string Prolog => $$"""
         #!/bin/sh
-        job={{JobEnclosure.Quote(job)}}
-        case $#:${1-} in 1:-V | 1:--version | 1:--help | 1:--mpi=list) ;; *)
-          if [ "${SLURM_JOB_ID:-$job}" = "$job" ]; then
-            echo {{JobEnclosure.Quote($"swarm: {Remedy}")}} >&2
-            : >>"${SWARM_SRUN_MARK:-/dev/null}"
-            exit 1
-          fi
-        esac
-        set -f
-        IFS=:
-        for folder in $PATH; do
-          if [ -x "$folder/srun" ] && ! [ "$folder/srun" -ef "$0" ]; then exec "$folder/srun" "$@"; fi
-        done
-        echo 'srun: not found' >&2
-        exit 127
+        [ "$SLURM_JOB_ID" = {{JobEnclosure.Quote(job)}} ] || exit 0
+        echo {{JobEnclosure.Quote($"swarm: {Remedy}")}} >&2
+        true >>"${{MarkVariable}}"
+        kill -9 $PPID
 
         """;
 
@@ -79,18 +68,16 @@ internal sealed class LauncherGuard(string folder, string job)
         return path;
     }
 
-    // A script may look for srun, and do without it.
-    private static bool HasSrun(string path) =>
-        HostProgram.FoldersOf(path).Any(one => File.Exists(Path.Combine(one, "srun")));
-
     private Dictionary<string, string> VariablesOf(ProcessSpec process, int cores, string mark)
     {
-        Dictionary<string, string> variables = new(process.Environment) { [MarkVariable] = mark };
-        if (variables.TryGetValue("PATH", out string? path) && HasSrun(path))
+        // With the id, srun submits no job. With the overlap, it does not wait for the cores of the worker's own task.
+        Dictionary<string, string> variables = new(process.Environment)
         {
-            Write(Path.Combine(Programs, "srun"), Script);
-            variables["PATH"] = $"{Programs}:{path}";
-        }
+            ["SLURM_JOB_ID"] = job,
+            ["SLURM_OVERLAP"] = "1",
+            ["SLURM_PROLOG"] = Write(Path.Combine(folder, "srun-prolog"), Prolog),
+            [MarkVariable] = mark,
+        };
 
         // MPICH would start one rank. Open MPI would start one on each core of the node, and bind the ranks of all
         // steps to the same cores. Its version 5 has the names with PRTE.
