@@ -167,7 +167,9 @@ internal sealed class ElementJournal : IDisposable
         string never = notRun > 0 ? $"; {notRun} did not run" : "";
         string message = $"{failed.Length} of {_count} elements failed: {string.Join(", ", shown)}{more}{never}";
         StatusFacts first = failed.Length > 0 ? StatusFacts.OfExit(failed[0].ExitCode) : StatusFacts.None;
-        return new PluginOutcome(first.Signal is null ? ErrorCode.ExitCode : ErrorCode.Signal, message)
+        ErrorCode code = failed.Any(end => end.IsOutOfMemory) ? ErrorCode.OutOfMemory
+            : first.Signal is null ? ErrorCode.ExitCode : ErrorCode.Signal;
+        return new PluginOutcome(code, message)
         {
             Facts = first with { IsOfPart = true, Output = message },
         };

@@ -10,4 +10,7 @@ internal readonly record struct ElementResult(int Index, int Tries, int ExitCode
 {
     /// <summary>Whether the element succeeded.</summary>
     internal bool IsDone => ExitCode == 0;
+
+    /// <summary>Whether it was killed for memory. The journal's file does not keep this.</summary>
+    internal bool IsOutOfMemory { get; init; }
 }

@@ -153,7 +153,10 @@ internal sealed class MapPlugin : IActivityPlugin
                 long micros = (long)(ran > TimeSpan.Zero ? ran : context.Time.GetElapsedTime(start)).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
                 string message = Printable.Of(ProcessOutcome.OneLine(outcome.Message), MaxMessage);
-                return new ElementResult(index, attempt, code, micros, message);
+                return new ElementResult(index, attempt, code, micros, message)
+                {
+                    IsOutOfMemory = outcome.Code == ErrorCode.OutOfMemory,
+                };
             }
         }
     }

@@ -30,7 +30,14 @@ public sealed class WorkerLossTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    public async Task A_step_that_outgrows_its_worker_fails_and_its_neighbour_runs_on()
+    public Task A_step_that_outgrows_its_worker_fails_and_its_neighbour_runs_on() => OutgrowsAsync(hog => hog);
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public Task So_does_the_element_of_a_map() => OutgrowsAsync(
+        hog => hog with { Plugin = "map", Options = new Dictionary<string, string> { ["count"] = "1" } });
+
+    private static async Task OutgrowsAsync(Func<ActivitySpec, ActivitySpec> shape)
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();
         lender.Start(new WorkerSettings(await lender.NewTokenAsync()) { MemoryMib = 50 });
@@ -39,7 +46,8 @@ public sealed class WorkerLossTests
             Sh("calm", $"touch {runs}; until [ -e {gate} ]; do sleep 0.2; done; echo $SWARM_ATTEMPT > x", "x"));
         await LendingAgent.UntilAsync(() => File.Exists(runs));
 
-        CampaignId hog = await lender.SubmitAsync(Sh("hog", "{ head -c 100M /dev/zero; sleep 60; } | tail > x", "x"));
+        CampaignId hog =
+            await lender.SubmitAsync(shape(Sh("hog", "{ head -c 100M /dev/zero; sleep 60; } | tail > x", "x")));
 
         await lender.UntilAsync(queries => queries.Find(hog)!.Activity(0).Attempt != Attempt.First);
         File.WriteAllText(gate, "");
