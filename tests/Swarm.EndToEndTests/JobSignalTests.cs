@@ -72,13 +72,18 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "podman", "runc", AsRoot = true)]
     [Trait("User", "Root")]
-    public async Task A_container_continues_across_a_time_limit_and_two_warnings()
+    public Task A_podman_container_continues_across_a_time_limit_and_two_warnings() =>
+        RunContainersAsync(PrivatePodman.OptionsIn(Folder));
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "apptainer")]
+    public Task So_does_an_Apptainer_container() => RunContainersAsync(LocalApptainer.Options);
+
+    private async Task RunContainersAsync(ExecutionOptions runtime)
     {
         await PrivatePodman.MakeAsync(Folder, PrivatePodman.SmallImage, _swarm.Home.File("image.tar"));
-        ExecutionOptions podman = PrivatePodman.OptionsIn(Folder);
 
         await RunTableAsync(
-            [.. ListOf("CONTAINERS", podman.Containers), .. ListOf("CONTAINERRUN", podman.ContainerRun)],
+            [.. ListOf("CONTAINERS", runtime.Containers), .. ListOf("CONTAINERRUN", runtime.ContainerRun)],
             ["container"],
             [],
             [TimeLimit, "USR1", "TERM"]);

@@ -17,6 +17,7 @@ public sealed class ClusterCommand
     {
         ["large-jobs"] = () => new ClusterCommand(hasCluster: true).LargeJobs(),
         ["busy-login-node"] = () => new ClusterCommand(hasCluster: true).BusyLoginNode(),
+        ["free-login-node"] = () => new ClusterCommand(hasCluster: true).FreeLoginNode(),
         ["explicit-cores"] = () => new ClusterCommand(hasCluster: false).CoresLimitJobs(),
         ["older-protocol"] = () => new ClusterCommand(true, ProtocolVersion.ClusterJobs - 1).CoresLimitJobs(),
     };
@@ -53,24 +54,8 @@ public sealed class ClusterCommand
     /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
     public static void Run(string name) => s_cases[name]();
 
-    internal static int RunAll(Action<string> write)
-    {
-        foreach (string name in Cases)
-        {
-            try
-            {
-                Run(name);
-            }
-            catch (SimulationException violation)
-            {
-                write($"{violation.Message} ({name})");
-                return 1;
-            }
-        }
-
-        write("only the number of jobs, or an explicit size, limits the batch jobs of an agent");
-        return 0;
-    }
+    internal static int RunAll(Action<string> write) => NamedCases.RunAll(
+        Cases, Run, "only the number of jobs, or an explicit size, limits the batch jobs of an agent", write);
 
     private void LargeJobs()
     {
@@ -94,6 +79,16 @@ public sealed class ClusterCommand
         Submit("jobs", "slurm", 5, Resources.OneCore, seconds: 1);
         _simulator.Rest(5_000_000);
         Require(Find("jobs").State == ActivityState.Completed, "the jobs wait for the cores of the login node");
+    }
+
+    // The log counts no cores for a run that lacks memory or GPUs, so these jobs request neither.
+    private void FreeLoginNode()
+    {
+        Submit("jobs", "slurm", 5, new Resources(64_000), seconds: 60);
+        _simulator.Rest(3_000_000);
+        Submit("local", "noop", 1, new Resources(2000), seconds: 1);
+        _simulator.Rest(5_000_000);
+        Require(Find("local").State == ActivityState.Completed, "the log counts the jobs against the login node");
     }
 
     private void CoresLimitJobs()

@@ -61,24 +61,8 @@ public sealed class ProgramCommand
     /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
     public static void Run(string name) => s_cases[name](new ProgramCommand());
 
-    internal static int RunAll(Action<string> write)
-    {
-        foreach (string name in Cases)
-        {
-            try
-            {
-                Run(name);
-            }
-            catch (SimulationException violation)
-            {
-                write($"{violation.Message} ({name})");
-                return 1;
-            }
-        }
-
-        write("a program's host does only what the owner has signed");
-        return 0;
-    }
+    internal static int RunAll(Action<string> write) => NamedCases.RunAll(
+        Cases, Run, "a program's host does only what the owner has signed", write);
 
     private static ActivitySpec Step(string name, params DataRef[] reads) => new()
     {

@@ -58,24 +58,8 @@ public sealed class StartCommand
     /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
     public static void Run(string name) => s_cases[name](new StartCommand());
 
-    internal static int RunAll(Action<string> write)
-    {
-        foreach (string name in Cases)
-        {
-            try
-            {
-                Run(name);
-            }
-            catch (SimulationException violation)
-            {
-                write($"{violation.Message} ({name})");
-                return 1;
-            }
-        }
-
-        write("only a request that names it starts such an activity again");
-        return 0;
-    }
+    internal static int RunAll(Action<string> write) => NamedCases.RunAll(
+        Cases, Run, "only a request that names it starts such an activity again", write);
 
     private static ActivitySpec Step(string name, params string[] reads) => new()
     {

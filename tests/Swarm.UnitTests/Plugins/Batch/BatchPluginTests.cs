@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Swarm.Agent.Workers.Allocations;
 using Swarm.Model;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
@@ -176,11 +177,17 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(PluginOutcome.Done, await ExecuteAsync(s_job));
         Assert.All(waiting, job => Assert.False(job.IsCompleted));
+
+        // An idle allocation makes way for them.
+        IReadOnlyList<PilotJob> listed = (await _plugin.PilotsAsync("", default))!;
+        Assert.Contains(listed, job => !job.HasBegun && GroupRemedies.WaitsForRoom(job.Note));
         await cancel.CancelAsync();
         foreach (Task<PluginOutcome> job in waiting)
         {
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => job);
         }
+
+        Assert.Empty((await _plugin.PilotsAsync("", default))!);
     }
 
     [Fact]
