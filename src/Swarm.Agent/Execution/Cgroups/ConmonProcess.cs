@@ -93,6 +93,24 @@ internal sealed class ConmonProcess : IDisposable
         _beforeKill = Pid == 0 ? _beforeKill : _beforeKill.AtLeast(TreeUsage.Of(Pid));
 
     /// <summary>
+    /// Sends SIGTERM to the container's first process. Podman loses the signal, and dies, if the sender also hits the
+    /// helper that forwards it.
+    /// </summary>
+    internal void Terminate() => Array.ForEach<int>(
+        Pid == 0 ? [] : [.. ProcessTable.ChildrenOf(Pid)], first => _ = Libc.Kill(first, Libc.SignalTerminate));
+
+    /// <summary>Terminates the container, and waits some time for its end.</summary>
+    internal async ValueTask StopAsync(TimeSpan wait, TimeProvider time)
+    {
+        Terminate();
+        long start = time.GetTimestamp();
+        while (time.GetElapsedTime(start) < wait && ProcessStat.Read(Pid) is { IsGone: false })
+        {
+            await Task.Delay(s_pollInterval, time, CancellationToken.None);
+        }
+    }
+
+    /// <summary>
     /// Kills the children of the container's first process, and waits until it has reaped them. Only then does their
     /// peak memory reach conmon, with that of the processes that they have reaped.
     /// </summary>

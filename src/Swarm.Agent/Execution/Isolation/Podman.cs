@@ -135,13 +135,21 @@ internal sealed class Podman(
             {{JobSignals.Functions}}
 
             # The container is not a child of this script, so killing the job would miss it. An orphan, which may
-            # outlive the job, removes it when podman or the grace period has ended.
+            # outlive the job, removes it when it or the grace period has ended. Podman loses a signal, and dies, if the
+            # sender also hits the helper that forwards it.
             swarm_remove() { {{podman}} rm --force --ignore "$name" >/dev/null 2>&1; }
+            swarm_is_up() {
+              read -r swarm_conmon <"$swarm_keeper"
+              [ "$swarm_conmon" ] && swarm_stat $swarm_conmon && [ "$swarm_state" != Z ]
+            } 2>/dev/null
             swarm_on_stop() (
               {{JobSignals.Ignore}}
+              swarm_is_up && swarm_below "kill -$1" $swarm_conmon
               swarm_pauses={{(long)Math.Ceiling(grace.TotalSeconds) * 5}}
               {
-                while [ $((swarm_pauses -= 1)) -ge 0 ] && kill -0 $swarm_podman; do swarm_pause; done
+                while [ $((swarm_pauses -= 1)) -ge 0 ] && { kill -0 $swarm_podman || swarm_is_up; }; do
+                  swarm_pause
+                done
                 swarm_remove
               } >/dev/null 2>&1 &
             )
@@ -160,6 +168,7 @@ internal sealed class Podman(
             swarm_supervise $swarm_podman
             code=$swarm_code
             swarm_wait $swarm_sampler
+            while [ "$swarm_asked" ] && swarm_is_up; do swarm_pause; done
             [ "$swarm_asked" ] && { swarm_remove; exit $((128 + swarm_asked)); }
             {{killed}}
             exit $code
