@@ -179,6 +179,9 @@ public static class ProtocolVersion
     /// <summary>An agent can leave the size of its batch jobs to the batch system. They hold no cores there.</summary>
     public const int ClusterJobs = 24;
 
+    /// <summary>The first run of a kind counts with its real time for how much an agent may prefetch.</summary>
+    public const int UnseenKinds = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -30,6 +30,7 @@ internal static class ScenarioList
         SpreadGpus(),
         ShortCampaign(),
         LongAfterShort(),
+        UnseenKinds(),
         Owners(),
         Priorities(),
         UrgentChain(),
@@ -156,6 +157,16 @@ internal static class ScenarioList
         ])
     {
         Expects = [("a later campaign gets the next free core", runs => runs["quick"].Wait < 1.3)],
+    };
+
+    // Each activity is a step of its own, so nothing is known of it before it has run. A run takes 2 ms.
+    private static Scenario UnseenKinds() => new(
+        "unseen-kinds",
+        [Agent(2)],
+        [(0, Campaign("a", [.. Many(1000, Undeclared("s")).Select(spec => spec with { Step = spec.Name })]))])
+    {
+        Undeclared = _ => (1_000, 0),
+        Expects = [("the cores do not wait for decisions", runs => runs.Max(run => run.Value.Start) < 1.1)],
     };
 
     // Neither more campaigns nor a high priority get one owner more than another.

@@ -141,12 +141,14 @@ internal sealed class BidBuilder(
     }
 
     // Whether a long activity is near the head of the queue: taken early, it would wait here while other agents idle,
-    // or pass more urgent ones. Also how many activities at the head are known to be brief.
+    // or pass more urgent ones. Also how many activities at the head are brief. A kind that has not run yet is taken
+    // to be like the campaign's others for one activity, which then shows its time.
     private (bool IsLong, int Brief) ScanNextWork(AgentId self)
     {
         ReadyScan scan = state.Ledger.Ready.ScanAll();
         (CampaignRecord?, int, TimeSpan?) lastShort = default;
         (bool areBrief, int brief) = (true, 0);
+        HashSet<(CampaignRecord, int)> unseen = [];
         foreach (ReadyActivity ready in scan.Activities.Take(MaxItems))
         {
             CampaignRecord campaign = state.Ledger.Find(ready.Campaign)!;
@@ -156,10 +158,11 @@ internal sealed class BidBuilder(
             if (kind != lastShort)
             {
                 long? known = KnownMicros(campaign, ready.Index);
-                areBrief &= known <= settings.AheadMicros;
-                if (known is { } micros ? micros <= LongMicros : state.History.HasRunsOf(campaign.Graph))
+                bool isLikeOthers = known is null && state.History.HasRunsOf(campaign.Graph);
+                areBrief &= isLikeOthers ? unseen.Add((campaign, kind.Item2)) : known <= settings.AheadMicros;
+                if (isLikeOthers || known <= LongMicros)
                 {
-                    lastShort = kind;
+                    lastShort = isLikeOthers && areBrief ? default : kind;
                 }
                 else if (settings.Capabilities.CanRun(self, campaign.Owner, spec) && !Own(self).Submits(spec))
                 {

@@ -33,6 +33,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     // The last successful runs at members that are not slow, brought to speed 1.
     private RecentRuns _reference;
     private RunStart _lastStart = new(null, 0, 0, Resources.OneCore);
+    private int _protocol;
 
     /// <summary>Null before protocol 20.</summary>
     internal LikeRuns? Like { get; private set; }
@@ -40,6 +41,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     /// <summary>Sets the protocol version of the next entry. Ratings under the older rule are dropped.</summary>
     internal void BeginEntry(int protocol)
     {
+        _protocol = protocol;
         if (Like is null && protocol >= ProtocolVersion.LikeWork)
         {
             Like = new LikeRuns();
@@ -103,9 +105,14 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
             record.RunRatios.Add(ratio);
         }
 
-        record.MeanMicros += (Scale(held.ExpectedMicros, 1000, SpeedOf(holder)) - record.MeanMicros) / 8;
         long shown = record.RunRatios.Count < MinRuns ? Math.Min(speed, PlausiblePermille) : SpeedOf(holder);
-        return Scale(Math.Min(run.Micros, Scale(took, speed, 1000)), shown, speed);
+        long supported = Scale(Math.Min(run.Micros, Scale(took, speed, 1000)), shown, speed);
+
+        // The first run of a kind becomes its expected time. What was expected before that is only a guess.
+        long expected = _protocol < ProtocolVersion.UnseenKinds ? held.ExpectedMicros
+            : history.IsKnown(run.Graph, run.Index) ? history.ExpectedMicros(run.Graph, run.Index, 1000) : supported;
+        record.MeanMicros += (Scale(expected, 1000, SpeedOf(holder)) - record.MeanMicros) / 8;
+        return supported;
     }
 
     /// <summary>Records an attempt that was closed.</summary>
