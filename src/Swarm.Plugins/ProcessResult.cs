@@ -24,6 +24,9 @@ public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTa
     /// <summary>Why it could not start, if that is one of the usual causes.</summary>
     internal StatusCause Cause { get; init; }
 
+    /// <summary>Whether it has handled a batch system's warning signal.</summary>
+    internal bool WasWarned { get; init; }
+
     /// <summary>How long it ran, if another process has measured that.</summary>
     internal TimeSpan RunTime { get; init; }
 

@@ -44,6 +44,7 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
     {
         ["pipe"] = """.Bash($"sh {train} | tee {Result(name)}")""",
         ["later"] = """.Bash($"sh {train} > part\nmv part {Result(name)}")""",
+        ["session"] = """.Bash($"setsid -w sh {train} > part\nmv part {Result(name)}")""",
         ["srun"] = """.Bash($"srun sh {train} | tee {Result(name)}")""",
         ["launcher"] = """.Bash($"sh {train} | tee {Result(name)}").With("launcher", "srun")""",
         ["container"] =
@@ -67,13 +68,20 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "srun")]
-    public Task A_script_continues_across_three_time_limits_and_two_warnings() =>
-        RunTableAsync([], ["pipe", "later"], ["srun", "launcher"], [TimeLimit, TimeLimit, TimeLimit, "USR1", "TERM"]);
+    public Task A_script_continues_across_three_time_limits_and_two_warnings() => RunTableAsync(
+        [], ["pipe", "later", "session"], ["srun", "launcher"], [TimeLimit, TimeLimit, TimeLimit, "USR1", "TERM"]);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "podman", "runc", AsRoot = true)]
     [Trait("User", "Root")]
-    public Task A_podman_container_continues_across_a_time_limit_and_two_warnings() =>
-        RunContainersAsync(PrivatePodman.OptionsIn(Folder));
+    public Task A_podman_container_continues_across_a_time_limit_and_two_warnings()
+    {
+        // Podman forwards a signal with 'runc kill', which Slurm's next signal to all processes sometimes ends.
+        string runtime = Folder.Below("runc");
+        File.WriteAllText(runtime, "#!/bin/sh\ncase \"$*\" in *kill*' 15') exit 143 ;; esac\nexec runc \"$@\"\n");
+        File.SetUnixFileMode(runtime, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        ExecutionOptions podman = PrivatePodman.OptionsIn(Folder);
+        return RunContainersAsync(podman with { Containers = [.. podman.Containers, "--runtime", runtime] });
+    }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "apptainer")]
     public Task So_does_an_Apptainer_container() => RunContainersAsync(LocalApptainer.Options);
@@ -106,7 +114,7 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
             await AssertSavedAsync(_swarm.Home, local, rows, "TERM");
         }
 
-        (await _swarm.RunAsync("worker", "add", "cpu", "--cores", "2", "--max", "1")).AssertSuccess();
+        (await _swarm.RunAsync("worker", "add", "cpu", "--cores", $"{shapes.Length}", "--max", "1")).AssertSuccess();
         rows =
         [
             .. shapes.Concat(ofJobs).Select(shape => new Row($"job-{shape}", shape, AsJob)),

@@ -64,7 +64,7 @@ internal static class JobSignals
     private const string StopNumbers = "1 2 14 15";
     private const string WarningNumbers = "10 12 24";
 
-    // Other sessions are daemons, or the tasks of srun, which Slurm signals itself. srun would kill those at once.
+    // Beside srun, other sessions are its tasks, which Slurm signals itself. srun would kill those at once.
     private const string Processes = """
         swarm_pause() (PATH=/usr/bin:/bin:$PATH; sleep 0.2 || sleep 1)
         swarm_stat() {
@@ -79,18 +79,23 @@ internal static class JobSignals
         }
         swarm_visit() {
           case " 1 $$ $swarm_witness $swarm_found " in *" $1 "*) return ;; esac
-          swarm_stat $1 && [ "$swarm_state" != Z ] && [ "$swarm_session" = "$swarm_own" ] || return
+          swarm_stat $1 && [ "$swarm_state" != Z ] || return
           swarm_found="$swarm_found $1"
-          case $swarm_line in "$1 (srun) "*) swarm_srun=yes ;; *) swarm_targets="$swarm_targets $1" ;; esac
+          case $swarm_session:$swarm_line in
+            *:"$1 (srun) "*) swarm_srun=yes ;;
+            "$swarm_own":*) swarm_targets="$swarm_targets $1" ;;
+            *) swarm_others="$swarm_others $1" ;;
+          esac
           swarm_below swarm_visit $1
         }
         swarm_roots() { :; }
         swarm_find() {
           set -- $swarm_program $swarm_found $(swarm_roots)
-          swarm_found= swarm_targets= swarm_srun=
+          swarm_found= swarm_targets= swarm_others= swarm_srun=
           swarm_stat $$ || { swarm_targets=$swarm_program; return; }
           swarm_own=$swarm_session
           for swarm_root do swarm_root=${swarm_root#/proc/}; swarm_visit ${swarm_root%/*}; done
+          [ "$swarm_srun" ] || swarm_targets="$swarm_targets $swarm_others"
         }
 
         """;

@@ -37,6 +37,7 @@ public sealed class CrowdedRunTests
     [InlineData(StatusCause.WorkerLost, 0, 2)]
     [InlineData(StatusCause.WorkerLost, 1, 1)]
     [InlineData(StatusCause.WorkerOutOfMemory, 0, 1)]
+    [InlineData(StatusCause.WallTimeEnded, 1, 2)]
     public void A_second_loss_or_one_for_memory_separates_them(StatusCause cause, int requeues, int together)
     {
         _campaign.Activities[0].Releases = (ushort)requeues;
@@ -58,6 +59,17 @@ public sealed class CrowdedRunTests
         ActivityOutcome alone = Review(0, s_killed, beside: false, began: 1);
 
         Assert.Contains("its worker ran out of memory", Assert.IsType<ActivityOutcome.Failed>(alone).Message);
+    }
+
+    [Fact]
+    public void A_step_fails_if_its_job_is_killed_for_memory_while_it_runs_alone()
+    {
+        ActivityOutcome.Released lost =
+            new(ErrorCode.JobLost, "") { Facts = StatusFacts.Of(StatusCause.WorkerOutOfMemory) };
+
+        ActivityOutcome alone = Review(0, lost, beside: false, began: 1);
+
+        Assert.Equal(ErrorCode.OutOfMemory, Assert.IsType<ActivityOutcome.Failed>(alone).Code);
     }
 
     [Fact]

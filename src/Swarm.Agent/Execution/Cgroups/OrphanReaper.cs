@@ -42,6 +42,9 @@ internal sealed class OrphanReaper(TimeProvider time)
     internal static Orphans LeftBy(int program, string runFolder) => Find((pid, session) =>
         session == program ? true : MemoryMonitor.Has(session) ? false : IsOf(runFolder, pid));
 
+    /// <summary>The live orphans that pass a test.</summary>
+    internal static IReadOnlyList<int> Where(Func<int, bool> isMember) => Find((pid, _) => isMember(pid)).Members;
+
     // Returns whether any may be left.
     private static bool KillOnce(string runFolder)
     {

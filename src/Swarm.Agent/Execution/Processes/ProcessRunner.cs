@@ -10,7 +10,7 @@ using Swarm.Plugins.Batch;
 namespace Swarm.Agent.Execution.Processes;
 
 /// <summary>Starts programs on Linux, each in its own session and process group, and waits for them.</summary>
-internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry records, TimeProvider time)
+internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistry records, TimeProvider time)
     : IProcessRunner, IDisposable
 {
     private const int TailSizeBytes = 64 * 1024;
@@ -92,41 +92,6 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     internal static TimeSpan WaitFor(TimeSpan? limit) =>
         limit is { } some && some < s_maxTimeLimit ? some : Timeout.InfiniteTimeSpan;
 
-    // Podman may be killed while its container goes on.
-    private async ValueTask<ProcessResult> RunContainerAsync(
-        ProcessSpec process, ConmonSpec spec, Confinement confinement, CancellationToken cancellationToken)
-    {
-        using ConmonProcess conmon = new(spec.PidFile, spec.LimitBytes);
-        ProcessResult result;
-        try
-        {
-            // The container is measured before the signal reaches it.
-            using CancellationTokenSource stop = new();
-            await using CancellationTokenRegistration measuring = cancellationToken.Register(() =>
-            {
-                conmon.MeasureBeforeKill();
-                stop.Cancel();
-            });
-            result = await RunProcessAsync(process, confinement, null, stop.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            conmon.MeasureBeforeKill();
-            await RunAsync(spec.Removal, CancellationToken.None);
-            throw new ProgramStoppedException(conmon.Seen, cancellationToken);
-        }
-
-        if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
-        {
-            conmon.MeasureBeforeKill();
-            await (spec.HasShell ? conmon.KillBelowFirstAsync(time) : default);
-            await RunAsync(spec.Removal, CancellationToken.None);
-        }
-
-        ProgramUsage usage = await conmon.WaitAsync(time);
-        return usage == ProgramUsage.None ? result : result with { Usage = usage };
-    }
-
     private async ValueTask<ProcessResult> RunProcessAsync(
         ProcessSpec process,
         Confinement confinement,
@@ -158,7 +123,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             Warnings?.Add(child.Pid);
             server?.OnStarted(child);
             (ProgramUsage? beforeStop, string? unfinished) = await WaitWithTimeoutAsync(
-                child, writers, process.TimeLimit, confinement, cancellationToken);
+                child, writers, process, confinement, cancellationToken);
             ProgramExit exit = await child.Ended;
             bool wasWarned = Warnings?.Remove(child.Pid) == true && server is null;
             await WaitForGroupExitAsync(child.Pid);
@@ -170,10 +135,13 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             if (wasWarned && result is { End: ProcessEnd.Signaled } or { End: ProcessEnd.Exited, ExitCode: not 0 })
             {
-                throw new SwarmException(ErrorCode.JobLost, "its program ended after a warning signal");
+                throw new SwarmException(ErrorCode.JobLost, "its program ended after a warning signal")
+                {
+                    Facts = StatusFacts.Of(StatusCause.WallTimeEnded),
+                };
             }
 
-            result = streams.Complete(result, cancellationToken);
+            result = streams.Complete(wasWarned ? result with { WasWarned = true } : result, cancellationToken);
             return unfinished is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 }
                 ? result with { FailureMatch = unfinished } : result;
         }
@@ -309,10 +277,11 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     private async Task<(ProgramUsage? BeforeStop, string? Unfinished)> WaitWithTimeoutAsync(
         ChildProcess child,
         BackgroundWriters? writers,
-        TimeSpan? limit,
+        ProcessSpec process,
         Confinement confinement,
         CancellationToken cancellationToken)
     {
+        TimeSpan? limit = process.TimeLimit;
         (TimeSpan wait, TimeSpan grace) = (WaitFor(limit), confinement.Grace ?? options.KillGrace);
         int? signals = confinement.Grace is null || Skew is null ? null : Witness.Count(seesPending: false);
         try
@@ -330,7 +299,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
                 && JobSignals.HasEnded(leader.Signal == 0 ? null : leader.Signal, leader.Code))
             {
                 // The signal has probably reached the others too, and did not come from this process.
-                await WaitOutAsync(child, grace);
+                await WaitOutAsync(child, new OtherGroups(child.Pid, process), grace);
                 return (null, null);
             }
 
@@ -345,32 +314,36 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             // If a sender signals all processes, a second SIGTERM would interrupt the saving of the checkpoint.
             await Task.Delay(signals is null ? TimeSpan.Zero : Skew!.Usual, time, CancellationToken.None);
-            child.Terminate(hasSignal: signals is not null && Witness.Count() != signals);
-            await WaitOutAsync(child, grace);
+            bool hasSignal = signals is not null && Witness.Count() != signals;
+            OtherGroups others = new(child.Pid, process);
+            Array.ForEach(hasSignal ? [] : others.Find(), group => Libc.SignalGroup(group, Libc.SignalTerminate));
+            child.Terminate(hasSignal);
+            await WaitOutAsync(child, others, grace);
             return (usage, null);
         }
     }
 
-    // A shell usually exits on a signal at once while its children handle it, so the grace period covers the whole
-    // group.
-    private async Task WaitOutAsync(ChildProcess child, TimeSpan wait)
+    // A shell usually exits on a signal at once while its children handle it, so the grace period covers all.
+    private async Task WaitOutAsync(ChildProcess child, OtherGroups others, TimeSpan wait)
     {
         using CancellationTokenSource grace = new(wait, time);
         try
         {
             await child.LeaderExited.WaitAsync(grace.Token);
-            for (int poll = 1; !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid); poll++)
+            for (int poll = 1; HasLiveMember() || others.Exist; poll++)
             {
                 await Task.Delay(s_pollInterval * Math.Min(poll, MaxPause), time, grace.Token);
             }
         }
         catch (OperationCanceledException)
         {
-            // The grace period is over.
+            Array.ForEach(others.Find(), group => Libc.SignalGroup(group, Libc.SignalKill));
         }
 
         child.Kill();
         await child.Ended;
+
+        bool HasLiveMember() => !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid);
     }
 
     // The group was killed when its leader exited, but members may take a moment to disappear. Usually there are none.

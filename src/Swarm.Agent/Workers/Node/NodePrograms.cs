@@ -17,6 +17,10 @@ namespace Swarm.Agent.Workers.Node;
 /// </summary>
 internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsyncDisposable
 {
+    // The signal is the worker group's choice, so the step's author may not expect it.
+    private const string AfterWarning = "it exited with 0 after the warning signal of its worker's job, so it may have "
+        + "stopped early; a program asks to be continued by exiting with 85";
+
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(1);
 
     private readonly KeyedPrograms _started = new(node.Runner.Time);
@@ -142,7 +146,8 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         await using LocalPrograms? programs = _programs;
         return programs is null ? new Collected() : new Collected
         {
-            Warning = hasSucceeded ? programs.TakeWarning() : "",
+            Warning = !hasSucceeded ? "" : programs.TakeWarning() is [_, ..] warning ? warning
+                : _started.All.Values.Any(one => one.Result?.WasWarned == true) ? AfterWarning : "",
             HasUnfinishedOutput = programs.HasUnfinishedOutput,
             Usage = ModelCodec.Encode(programs.Usage),
             SendsJobs = true,

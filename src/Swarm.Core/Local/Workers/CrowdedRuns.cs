@@ -44,7 +44,12 @@ internal sealed class CrowdedRuns
                 {
                     Facts = new StatusFacts { Cause = StatusCause.WorkerOutOfMemory, Worker = node.Name },
                 };
-            case ActivityOutcome.Released { Facts.Cause: StatusCause.WorkerOutOfMemory } when hadNeighbours:
+            case ActivityOutcome.Released { Facts.Cause: StatusCause.WorkerOutOfMemory } lost when !hadNeighbours:
+                return new ActivityOutcome.Failed(
+                    ErrorCode.OutOfMemory,
+                    $"{lost.Message}, with no other step on it",
+                    new RunFigures().OnWorker(node.Name));
+            case ActivityOutcome.Released { Facts.Cause: StatusCause.WorkerOutOfMemory }:
             case ActivityOutcome.Released { Facts.Cause: StatusCause.WorkerLost } when hadNeighbours && isRepeated:
                 Widen(activity);
                 break;
