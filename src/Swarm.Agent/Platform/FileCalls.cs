@@ -59,12 +59,19 @@ internal static class FileCalls
     /// <summary>The path with all links resolved; null if it does not exist.</summary>
     internal static string? RealPath(string path)
     {
-        nint resolved = RealPath(path, 0);
-        if (resolved == 0)
+        // The kernel resolves it in one call, where realpath makes one for each part.
+        int found = Libc.Open(path, Libc.PathOnly | Libc.CloseOnExec);
+        if (found >= 0)
         {
-            return null;
+            string? real = new FileInfo($"/proc/self/fd/{found}").LinkTarget;
+            _ = Libc.Close(found);
+            if (real is ['/', ..] && !real.EndsWith(" (deleted)", StringComparison.Ordinal))
+            {
+                return real;
+            }
         }
 
+        nint resolved = RealPath(path, 0);
         string? text = Marshal.PtrToStringUTF8(resolved);
         Free(resolved);
         return text;

@@ -7,6 +7,7 @@ internal static class Libc
 {
     internal const int ReadOnly = 0;
     internal const int CloseOnExec = 0x80000;
+    internal const int PathOnly = 0x200000;
     internal const int NonBlocking = 0x800;
     internal const int NoEntry = 2;
     internal const int NoSuchProcess = 3;

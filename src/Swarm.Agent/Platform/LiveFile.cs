@@ -6,7 +6,6 @@ namespace Swarm.Agent.Platform;
 /// <summary>Reads a file that a running program may write, lock or replace at any time.</summary>
 internal static class LiveFile
 {
-    private const int PathOnly = 0x200000;
     private const int NoWait = 8;
 
     /// <summary>
@@ -16,7 +15,7 @@ internal static class LiveFile
     internal static SafeFileHandle Open(string realPath)
     {
         // Opening a device can have an effect, so the file is identified first.
-        using SafeFileHandle found = Open(realPath, PathOnly, realPath);
+        using SafeFileHandle found = Open(realPath, Libc.PathOnly, realPath);
         string link = $"/proc/self/fd/{found.DangerousGetHandle()}";
         return FileCalls.RealPath(link) == realPath && FileCalls.Stat(link, follow: true) is { IsFile: true }
             ? Open(link, Libc.ReadOnly | Libc.NonBlocking, realPath)

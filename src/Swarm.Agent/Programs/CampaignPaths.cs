@@ -14,6 +14,7 @@ public sealed class CampaignPaths(string state)
     private const string FolderName = "paths";
 
     private readonly bool _isEnabled = Directory.Exists(Path.Combine(state, FolderName));
+    private Tuple<FileStat, CampaignId, string>? _last;
 
     /// <summary>Makes the agent of a state folder use its callers' paths. No other agent does.</summary>
     public static void Enable(string state) => DurableFile.CreateFolder(Path.Combine(state, FolderName));
@@ -65,7 +66,10 @@ public sealed class CampaignPaths(string state)
     {
         try
         {
-            return File.ReadAllText(FileOf(campaign));
+            // Another process replaces the file at a retry.
+            FileStat facts = FileCalls.Stat(FileOf(campaign), follow: true) ?? default;
+            return _last is var (seen, of, path) && (seen, of) == (facts, campaign)
+                ? path : (_last = new(facts, campaign, File.ReadAllText(FileOf(campaign)))).Item3;
         }
         catch (Exception none) when (none is IOException or UnauthorizedAccessException)
         {
