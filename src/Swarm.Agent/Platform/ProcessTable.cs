@@ -11,9 +11,14 @@ internal static class ProcessTable
     // Linux's default limit for the environment and arguments together.
     private const int MaxEnvironmentBytes = 2 << 20;
 
-    // Fields of /proc/PID/stat, numbered as in proc(5).
     private const int MaxLooks = 64;
+
+    // PF_KTHREAD.
+    private const uint KernelThreadFlag = 0x200000;
+
+    // Fields of /proc/PID/stat, numbered as in proc(5).
     private const int StateField = 3;
+    private const int FlagsField = 9;
     private const int ThreadsField = 20;
     private const int CodeStartField = 26;
     private const int EnvironmentStartField = 50;
@@ -121,7 +126,10 @@ internal static class ProcessTable
         }
 
         string[] status = StatusOf(pid);
-        if (status.Length <= EnvironmentEndField)
+
+        // A kernel thread has no code address, so below it would look like a process in exec, for ever.
+        if (status.Length <= EnvironmentEndField
+            || (uint.Parse(status[FlagsField], CultureInfo.InvariantCulture) & KernelThreadFlag) != 0)
         {
             return "";
         }
