@@ -28,7 +28,6 @@ internal sealed class LocalLease : IAsyncDisposable
     private static readonly TimeSpan s_crashCheck = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
 
     private readonly LocalFolder _folder;
     private readonly CommandContext _context;
@@ -187,9 +186,9 @@ internal sealed class LocalLease : IAsyncDisposable
             }
 
             // An agent that is not ready is stopping already, or its own idle check will stop it.
-            while (process.IsAlive())
+            for (long began = _context.Time.GetTimestamp(); process.IsAlive();)
             {
-                await Task.Delay(s_poll, _context.Time, cancellationToken);
+                await PollPause.WaitAsync(began, _context.Time, cancellationToken);
             }
         }
 
@@ -205,7 +204,7 @@ internal sealed class LocalLease : IAsyncDisposable
         while ((turn = FileLock.TryExclusive(folder.TransitionLock)) is null
             && context.Time.GetElapsedTime(began) < limit)
         {
-            await Task.Delay(s_poll, context.Time, cancellationToken);
+            await PollPause.WaitAsync(began, context.Time, cancellationToken);
         }
 
         return turn;
@@ -240,7 +239,7 @@ internal sealed class LocalLease : IAsyncDisposable
                     child = Start(folder, context);
                 }
 
-                await Task.Delay(s_poll, context.Time, cancellationToken);
+                await PollPause.WaitAsync(began, context.Time, cancellationToken);
             }
 
             throw new SwarmException(

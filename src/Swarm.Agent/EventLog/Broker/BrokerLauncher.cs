@@ -17,7 +17,6 @@ internal sealed class BrokerLauncher(
     // would go on refusing entries after space is freed.
     private const long UnlimitedStoreBytes = 1L << 50;
 
-    private static readonly TimeSpan ReadyPoll = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ReloadPoll = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(5);
 
@@ -259,6 +258,7 @@ internal sealed class BrokerLauncher(
 
     private async Task<bool> IsReadyInTimeAsync(ServerProcess server, CancellationToken cancellationToken)
     {
+        long began = time.GetTimestamp();
         using LoadAwareTimeout timeout = new(options.StartLimit, time, server.Pid);
         while (!server.HasEnded && !timeout.Token.IsCancellationRequested)
         {
@@ -267,7 +267,7 @@ internal sealed class BrokerLauncher(
                 return true;
             }
 
-            await Task.Delay(ReadyPoll, time, cancellationToken);
+            await PollPause.WaitAsync(began, time, cancellationToken);
         }
 
         return false;

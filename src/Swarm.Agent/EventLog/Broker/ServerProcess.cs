@@ -11,7 +11,6 @@ namespace Swarm.Agent.EventLog.Broker;
 internal sealed class ServerProcess : IDisposable
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StopPoll = TimeSpan.FromMilliseconds(20);
     private static readonly string[] KeptVariables = ["PATH", "HOME", "TMPDIR", "TZ", "GOMAXPROCS", "GOMEMLIMIT"];
 
     // Set only for a child process; the runtime reaps the child as long as this object is alive.
@@ -104,7 +103,7 @@ internal sealed class ServerProcess : IDisposable
                 return false;
             }
 
-            await Task.Delay(StopPoll, time, cancellationToken);
+            await PollPause.WaitAsync(started, time, cancellationToken);
         }
 
         return true;
