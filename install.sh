@@ -43,11 +43,24 @@ fi
 [ ! -e "$lib" ] || [ -e "$marker" ] || [ -z "$(ls -A "$lib")" ] \
   || die 1 "$lib exists and was not installed by this script; remove it, or choose another --prefix"
 
-# in_use FOLDER: whether a process that this user can see runs a program from there.
+# running_from FOLDER: the processes that this user can see, and that run a program from there.
+running_from() {
+  local folder link program
+  folder=$(readlink -f "$1")
+  while IFS=' ' read -r -d '' link program; do
+    [[ $program != "$folder"/* ]] || echo "${link#/proc/}"
+  done < <(find /proc/[0-9]*/exe -maxdepth 0 -printf '%h %l\0' 2>/dev/null)
+}
+
+# in_use FOLDER: whether there is such a process. Resident compilers do not count, and are ended if nothing else runs.
 in_use() {
-  local running
-  running=$(readlink /proc/[0-9]*/exe 2>/dev/null || true)
-  [[ $'\n'$running == *$'\n'"$(readlink -f "$1")"/* ]]
+  local pid compilers=()
+  for pid in $(running_from "$1"); do
+    grep -qszx compile-campaign "/proc/$pid/cmdline" || return 0
+    compilers+=("$pid")
+  done
+  [ ${#compilers[@]} = 0 ] || kill -KILL "${compilers[@]}" 2>/dev/null
+  return 1
 }
 
 if [ "$uninstall" = yes ]; then

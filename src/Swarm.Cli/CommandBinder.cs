@@ -50,11 +50,13 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
     /// <param name="read">Reads the command's options.</param>
     /// <param name="run">The handler, which returns the exit code.</param>
     /// <param name="campaignFile">Names a file to compile while the local agent starts.</param>
+    /// <param name="launch">Describes a program to start meanwhile, or returns null.</param>
     internal Command Bind<TOptions>(
         Command command,
         Func<ParseResult, TOptions> read,
         Func<TOptions, CommandContext, CancellationToken, Task<int>> run,
-        Func<TOptions, FileInfo>? campaignFile = null)
+        Func<TOptions, FileInfo>? campaignFile = null,
+        Func<TOptions, CampaignLaunch?>? launch = null)
     {
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -66,9 +68,15 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
                     ? context.Compiler.CompileDuringAsync(file, WorkAsync, cancellationToken) : WorkAsync());
 
                 Task<int> WorkAsync() => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
-                    ? LocalOption.RunAsync(
-                        local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
-                    : RunAtSwarmAsync();
+                    ? RunLocallyAsync(local.Use) : RunAtSwarmAsync();
+
+                async Task<int> RunLocallyAsync(LocalUse use)
+                {
+                    await using EarlyProgram? early = launch?.Invoke(options) is { } next ? new(next, context) : null;
+                    return await LocalOption.RunAsync(
+                        use, context with { Early = early }, (inner, token) => run(options, inner, token),
+                        cancellationToken);
+                }
 
                 async Task<int> RunAtSwarmAsync()
                 {

@@ -35,6 +35,9 @@ internal sealed record CommandContext
     /// <summary>Compiles campaign files.</summary>
     internal required CampaignCompiler Compiler { get; init; }
 
+    /// <summary>The campaign program that starts beside the local agent; null if none does.</summary>
+    internal EarlyProgram? Early { get; init; }
+
     /// <summary>The command line, with its options for pipelines.</summary>
     internal PipelineFlags Pipeline { get; init; } = PipelineFlags.None;
 

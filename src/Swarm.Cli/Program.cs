@@ -20,7 +20,7 @@ internal static class Program
     [StackTraceHidden]
     private static int Main(string[] args) =>
         ManagedRuntime.IsPresent && IsCampaign(args) ? ProgramHost.Run(args[0], args[1], args[2], args[3..])
-        : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
+        : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerServer.Run(TimeProvider.System)
         : ManagedRuntime.IsPresent && IsHostedCampaign(args) ? ProgramHost.RunInSwarm()
         : ManagedRuntime.IsPresent && args is [FunctionCalls.Verb, .. var call] ? CallFunction(call)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.

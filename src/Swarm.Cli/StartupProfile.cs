@@ -30,14 +30,15 @@ internal sealed class StartupProfile(string own, string shared) : IDisposable
         }
     }
 
-    /// <summary>Starts a named profile; null without a writable cache.</summary>
-    internal static StartupProfile? Start(string name)
+    /// <summary>Starts a named profile in a cache folder; null unless that is writable.</summary>
+    internal static StartupProfile? Start(string name, string? cacheFolder)
     {
-        if (CacheFolder() is not { } folder)
+        if (cacheFolder is null)
         {
             return null;
         }
 
+        string folder = Path.Combine(cacheFolder, "startup");
         string shared = Path.Combine(folder, name);
         string own = shared + "." + Path.GetRandomFileName();
         try
@@ -73,10 +74,6 @@ internal sealed class StartupProfile(string own, string shared) : IDisposable
         }
     }
 
-    private static string? CacheFolder() =>
-        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] cache
-            ? Path.Combine(cache, "swarm", "startup")
-            : Environment.GetEnvironmentVariable("HOME") is { } home && Directory.Exists(home)
-                ? Path.Combine(home, ".cache", "swarm", "startup")
-                : null;
+    private static StartupProfile? Start(string name) =>
+        Start(name, CacheFolder.Of(Environment.GetEnvironmentVariable));
 }

@@ -318,6 +318,29 @@ public sealed class LocalAgentTests : IAsyncLifetime
         Assert.Empty(Home.ProcessIds());
     }
 
+    [Fact]
+    [Trait("Tier", "Full")]
+    public async Task The_resident_compiler_keeps_no_pipe_open_and_a_program_never_runs_without_its_agent()
+    {
+        string file = Home.File("p.cs", """
+            File.AppendAllText("ran", "once");
+            var campaign = new Swarm.Sdk.Campaign("early");
+            campaign.Noop("a");
+            await campaign.DispatchAsync();
+            """);
+        _variables.AddRange(
+            [new("XDG_CACHE_HOME", Home.File("cache")), new("SWARM_BROKER__EXECUTABLE", Home.File("nats-server"))]);
+        AgentLaunchOptions piped = new(["bash", "-o", "pipefail", "-c", "\"$@\" 3>&1 | cat", "-"], [.. _variables], []);
+        await using ChildProgram plan = Home.Start(piped, ["campaign", "plan", file]);
+        (await plan.WaitAsync(s_limit)).AssertSuccess();
+        Assert.Single(Directory.GetFileSystemEntries(Home.File("cache/swarm/compilers")));
+
+        (await RunAsync("campaign", "run", file, "--local")).AssertRefused(78, "The local agent did not start");
+
+        Assert.Equal("once", File.ReadAllText(Home.File("ran")));
+        Assert.Empty(Home.ProcessIds());
+    }
+
     private static Task HasStartedAsync(ChildProgram run) => Until.HoldsAsync(
         () => run.Error.Any(line => line.Contains("work Running", StringComparison.Ordinal)), s_limit, "the work runs");
 

@@ -10,6 +10,7 @@ internal static partial class Daemonizer
     private const string LogVariable = "SWARM_DETACHED_LOG";
     private const int Terminate = 15;
     private const int CloseOnExec = 0x80000;
+    private const int GetDescriptorFlags = 1;
     private const long MaxLogBytes = 16 << 20;
 
     private static readonly TimeSpan s_rotationInterval = TimeSpan.FromSeconds(5);
@@ -36,6 +37,21 @@ internal static partial class Daemonizer
             Detach(logFile);
             s_rotation = TimeProvider.System.CreateTimer(
                 _ => RotateInUse(logFile), null, s_rotationInterval, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>
+    /// Starts a session, and closes the inherited descriptors other than the standard ones, which may hold a lock or
+    /// keep the reader of a pipe waiting.
+    /// </summary>
+    internal static void LeaveCaller()
+    {
+        _ = StartSession();
+
+        // All that .NET opens has the flag FD_CLOEXEC, which nothing inherited can have.
+        foreach (int descriptor in Descriptors().Where(one => one > 2 && Control(one, GetDescriptorFlags) == 0))
+        {
+            _ = Close(descriptor);
         }
     }
 
@@ -86,15 +102,17 @@ internal static partial class Daemonizer
 
     private static void RedirectCopies(IReadOnlyCollection<string> targets, FileStream to)
     {
-        foreach (string entry in Directory.GetFileSystemEntries("/proc/self/fd"))
+        foreach (int descriptor in Descriptors())
         {
-            int descriptor = int.Parse(Path.GetFileName(entry), CultureInfo.InvariantCulture);
             if (descriptor > 2 && LinkOf(descriptor) is { } link && targets.Contains(link))
             {
                 Redirect(to, descriptor);
             }
         }
     }
+
+    private static IEnumerable<int> Descriptors() => Directory.GetFileSystemEntries("/proc/self/fd")
+        .Select(entry => int.Parse(Path.GetFileName(entry), CultureInfo.InvariantCulture));
 
     private static string? LinkOf(int descriptor) => new FileInfo($"/proc/self/fd/{descriptor}").LinkTarget;
 
@@ -122,6 +140,12 @@ internal static partial class Daemonizer
 
     [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
     private static partial int StartSession();
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(int descriptor, int command);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int Signal(int processId, int signal);

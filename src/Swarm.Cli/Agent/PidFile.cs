@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Cli.Agent;
@@ -12,28 +10,12 @@ internal sealed record PidFile(int ProcessId, long StartTicks)
 {
     private const string FileName = Sdk.AgentProcess.FileName;
 
-    // SOL_SOCKET and SO_PEERCRED, which returns the peer's pid, uid and gid.
-    private const int SocketLevel = 1;
-    private const int PeerCredentials = 17;
-
     internal static PidFile OfThisProcess => new(Environment.ProcessId, StartTicksOf(Environment.ProcessId) ?? 0);
 
     /// <summary>The process that listens at a Unix socket, according to the kernel; null if there is none.</summary>
-    internal static PidFile? OfListener(string path)
-    {
-        try
-        {
-            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            int[] credentials = new int[3];
-            socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(credentials.AsSpan()));
-            return StartTicksOf(credentials[0]) is { } ticks ? new PidFile(credentials[0], ticks) : null;
-        }
-        catch (SocketException)
-        {
-            return null;
-        }
-    }
+    internal static PidFile? OfListener(string path) =>
+        SocketPeer.OfListener(path) is { } peer && StartTicksOf(peer.ProcessId) is { } ticks
+            ? new PidFile(peer.ProcessId, ticks) : null;
 
     /// <summary>Reads the file in a state folder; null when there is none that can be read.</summary>
     internal static PidFile? Read(string folder)

@@ -69,7 +69,7 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
         return _begun.Value.Build.WaitAsync(cancellationToken);
     }
 
-    private static async Task<CampaignBuild> FindOrCompileAsync(
+    private async Task<CampaignBuild> FindOrCompileAsync(
         List<CSharpSource> sources, AssemblyCache cache, string assembly, CancellationToken cancellationToken)
     {
         if (cache.TryUse(assembly))
@@ -83,9 +83,10 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
             return new CampaignBuild(null, [], await File.ReadAllTextAsync(reasonFile, cancellationToken));
         }
 
-        CompilerOutput output = ManagedRuntime.IsPresent
+        string? resident = CacheFolder.Of(variable);
+        CompilerOutput output = ManagedRuntime.IsPresent && resident is null
             ? BuiltInCompiler.CompileProgram(sources, cancellationToken)
-            : await CompilerProcess.CompileAsync(sources, cancellationToken);
+            : await CompilerProcess.CompileAsync(sources, resident, time, cancellationToken);
         if (output.Image is { } image)
         {
             await cache.StoreAsync(assembly, image);

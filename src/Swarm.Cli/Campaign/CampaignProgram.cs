@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Compilation;
+using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -29,6 +30,7 @@ internal sealed class CampaignProgram : IDisposable
     private readonly StringBuilder _firstOutput = new();
     private readonly List<string> _opened = [];
     private CompiledProgram? _toRemember;
+    private FileLock? _hold;
 
     private CampaignProgram(CampaignLaunch launch, CampaignBuild build, CommandContext context)
     {
@@ -38,8 +40,6 @@ internal sealed class CampaignProgram : IDisposable
         Output = new ProgramOutput(context);
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new NoticeListener(_pipe);
-        LaunchRequest request = LaunchRequests.For(launch, context);
-        File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(request, LaunchJson.Default.LaunchRequest));
         _process = new Process { StartInfo = StartOf(launch, build, _pipe, context) };
     }
 
@@ -75,7 +75,17 @@ internal sealed class CampaignProgram : IDisposable
             throw new FormatException($"'{name}' does not compile; see above.");
         }
 
-        CampaignProgram program = new(launch, build, context);
+        byte[] request =
+            JsonSerializer.SerializeToUtf8Bytes(LaunchRequests.For(launch, context), LaunchJson.Default.LaunchRequest);
+        CampaignProgram? held = context.Early is { } early ? await early.TakeAsync(launch, build) : null;
+        CampaignProgram program = held ?? new(launch, build, context);
+        await File.WriteAllBytesAsync(program.RequestPath, request, CancellationToken.None);
+        if (held is not null)
+        {
+            held._hold!.Dispose();
+            return held;
+        }
+
         if (context.Terminal.IsInteractive && program._toRemember is not null)
         {
             context.Terminal.WriteMessage($"Building {name} with the .NET SDK, because {build.SdkReason} …");
@@ -95,6 +105,23 @@ internal sealed class CampaignProgram : IDisposable
                         + "Install the .NET SDK 10, or add it to PATH."
                     : $"'{name}' cannot be started: {missing.Message}",
                 missing);
+        }
+    }
+
+    /// <summary>Starts a compiled program's host, which waits until <see cref="StartAsync"/> releases it.</summary>
+    internal static CampaignProgram StartHeld(CampaignLaunch launch, CampaignBuild build, CommandContext context)
+    {
+        CampaignProgram program = new(launch, build, context);
+        try
+        {
+            program._hold = FileLock.TryExclusive(ProgramHost.HoldOf(program.RequestPath));
+            HostProgram.Start(program._process);
+            return program;
+        }
+        catch
+        {
+            program.Dispose();
+            throw;
         }
     }
 
@@ -168,9 +195,10 @@ internal sealed class CampaignProgram : IDisposable
         Output.Dispose();
         _process.Dispose();
         _listener.Dispose();
-        if (File.Exists(RequestPath))
+        _hold?.Dispose();
+        foreach (string file in new[] { RequestPath, ProgramHost.HoldOf(RequestPath) }.Where(File.Exists))
         {
-            File.Delete(RequestPath);
+            File.Delete(file);
         }
 
         AwaitedFiles.RemoveFor(_pipe);

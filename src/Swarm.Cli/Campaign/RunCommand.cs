@@ -101,7 +101,20 @@ internal static class RunCommand
                 });
             },
             RunAsync,
-            options => options.File);
+            options => options.File,
+            options => options.IsDryRun || !ProgramFile.Is(options.File.Name) ? null : LaunchOf(options, []));
+    }
+
+    private static CampaignLaunch LaunchOf(Options options, IReadOnlyList<AgentAddress> agents)
+    {
+        string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
+        return CampaignLaunch.Of(options.File, mode, options.Id, options.Arguments, agents) with
+        {
+            NoReuse = options.NoReuse,
+            Resume = options.Resume,
+            Results = options.Results,
+            ReadsInPlace = true,
+        };
     }
 
     private static Options Checked(Options options) => options switch
@@ -164,14 +177,7 @@ internal static class RunCommand
         Options options, UnfinishedCampaigns unfinished, CommandContext context, CancellationToken cancellationToken)
     {
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
-        string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
-        CampaignLaunch launch = CampaignLaunch.Of(options.File, mode, options.Id, options.Arguments, agents) with
-        {
-            NoReuse = options.NoReuse,
-            Resume = options.Resume,
-            Results = options.Results,
-            ReadsInPlace = true,
-        };
+        CampaignLaunch launch = LaunchOf(options, agents);
         unfinished.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
         using SwarmClient client = SwarmClient.Connect(agents);

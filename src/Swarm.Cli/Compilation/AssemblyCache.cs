@@ -12,9 +12,8 @@ internal sealed class AssemblyCache(string folder, TimeProvider time)
     /// <summary>The path for the assembly of these sources, which is another for each build of Swarm.</summary>
     internal string PathOf(IEnumerable<CSharpSource> sources)
     {
-        string[] compiledWith = ["swarm", "Swarm.Sdk", "Swarm.Model"];
-        IEnumerable<string> parts = compiledWith.Select(AssemblyFile.BuildOf)
-            .Concat(sources.Select(source => $"{source.Path}\0{Digest.Of(source.Content)}"));
+        IEnumerable<string> parts = sources.Select(source => $"{source.Path}\0{Digest.Of(source.Content)}")
+            .Prepend(AssemblyFile.BuildOfSwarm());
         string key = Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', parts))).ToString();
         return Path.Combine(folder, $"{key[^32..]}.dll");
     }

@@ -12,6 +12,9 @@ internal static class AssemblyFile
     internal static string BuildOf(string name) =>
         Read(name, metadata => metadata.GetGuid(metadata.GetModuleDefinition().Mvid).ToString());
 
+    /// <summary>The same for all that decides what the built-in compiler makes of a file.</summary>
+    internal static string BuildOfSwarm() => $"{BuildOf("swarm")}\0{BuildOf("Swarm.Sdk")}\0{BuildOf("Swarm.Model")}";
+
     /// <summary>The names of the assemblies that one refers to.</summary>
     internal static string[] ReferencesOf(string name) => Read(name, metadata => metadata.AssemblyReferences
         .Select(reference => metadata.GetString(metadata.GetAssemblyReference(reference).Name)).ToArray());

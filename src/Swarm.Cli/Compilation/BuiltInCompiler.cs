@@ -22,6 +22,9 @@ internal static class BuiltInCompiler
         .. "1_0 1_1 2_0 2_1 2_2 3_0 3_1".Split(' ').Select(version => $"NETCOREAPP{version}_OR_GREATER"),
     ];
 
+    // A compilation without sources. While it lives, Roslyn shares the symbols of its references with later ones.
+    private static CSharpCompilation? s_references;
+
     /// <summary>Compiles a program, which is named after the first file.</summary>
     /// <exception cref="HostConfigurationException">The installation is incomplete.</exception>
     internal static CompilerOutput CompileProgram(
@@ -72,23 +75,15 @@ internal static class BuiltInCompiler
             return new CompilerOutput(null, [], $"{generator} needs a source generator");
         }
 
-        List<AssemblyMetadata> references = [];
-        try
-        {
-            CSharpCompilation compilation =
-                CSharpCompilation.Create(name, trees, OpenReferences(references), OptionsFor(kind));
-            using MemoryStream image = new();
-            EmitResult result = compilation.Emit(
-                image, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded),
-                cancellationToken: cancellationToken);
-            return new CompilerOutput(
-                result.Success ? image.ToArray() : null,
-                Format(result.Diagnostics.Where(one => !IsAboutUnusedFuture(one, compilation))));
-        }
-        finally
-        {
-            references.ForEach(reference => reference.Dispose());
-        }
+        CSharpCompilation compilation =
+            CSharpCompilation.Create(name, trees, (s_references ??= OpenReferences()).References, OptionsFor(kind));
+        using MemoryStream image = new();
+        EmitResult result = compilation.Emit(
+            image, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded),
+            cancellationToken: cancellationToken);
+        return new CompilerOutput(
+            result.Success ? image.ToArray() : null,
+            Format(result.Diagnostics.Where(one => !IsAboutUnusedFuture(one, compilation))));
     }
 
     // A step runs whether or not its future is used, and the advice to await it before the dispatch would be wrong.
@@ -126,8 +121,7 @@ internal static class BuiltInCompiler
         sourceReferenceResolver: SourceFileResolver.Default,
         nullableContextOptions: NullableContextOptions.Enable);
 
-    // They are mapped, not read, and the caller closes them: the command may go on for days.
-    private static List<MetadataReference> OpenReferences(List<AssemblyMetadata> opened)
+    private static CSharpCompilation OpenReferences()
     {
         string folder = Path.Combine(AppContext.BaseDirectory, "refs");
         if (!File.Exists(Path.Combine(folder, "System.Runtime.dll")))
@@ -140,11 +134,12 @@ internal static class BuiltInCompiler
         string[] sdk = [AssemblyFile.PathOf("Swarm.Sdk"), AssemblyFile.PathOf("Swarm.Model")];
         foreach (string file in Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal).Concat(sdk))
         {
-            opened.Add(AssemblyMetadata.CreateFromFile(file));
-            references.Add(opened[^1].GetReference(filePath: file));
+            references.Add(AssemblyMetadata.CreateFromFile(file).GetReference(filePath: file));
         }
 
-        return references;
+        CSharpCompilation empty = CSharpCompilation.Create("references", references: references);
+        _ = empty.Assembly;
+        return empty;
     }
 
     private static CSharpSource ImplicitSource(string name)

@@ -1,80 +1,115 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Net.Sockets;
 using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Compilation;
 
-/// <summary>Runs <see cref="BuiltInCompiler"/> for the native program, in a child on .NET.</summary>
-/// <remarks>Both ends are of one build. They use no JSON, whose code the child would have to compile first.</remarks>
+/// <summary>
+/// Has a <see cref="CompilerServer"/> compile a program: the resident one, or else a new child, which takes its place.
+/// </summary>
 internal static class CompilerProcess
 {
     /// <summary>The child's only argument. It reads the sources from its input, and writes the result.</summary>
     internal const string Verb = "compile-campaign";
 
+    // The child outlives this command, so it gets only the variables that the runtime needs, and no secrets.
+    private static readonly string[] s_keptPrefixes = ["DOTNET_", "COMPlus_", "CLR_", "LD_", "OPENSSL_"];
+
     /// <summary>Compiles a program, which is named after the first file.</summary>
+    /// <param name="cacheFolder">Where the resident compiler has its socket; null to have none.</param>
     /// <exception cref="HostConfigurationException">The compiler does not start, or crashes.</exception>
     internal static async Task<CompilerOutput> CompileAsync(
-        IReadOnlyList<CSharpSource> sources, CancellationToken cancellationToken)
+        IReadOnlyList<CSharpSource> sources, string? cacheFolder, TimeProvider time,
+        CancellationToken cancellationToken) =>
+        (cacheFolder is null ? null : await AskResidentAsync(sources, cacheFolder, time, cancellationToken))
+        ?? await AskChildAsync(sources, cacheFolder, cancellationToken);
+
+    // Returns null if there is none, or it does not answer.
+    private static async Task<CompilerOutput?> AskResidentAsync(
+        IReadOnlyList<CSharpSource> sources, string cacheFolder, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(CompilerServer.RequestTimeout, time);
+        await using CancellationTokenRegistration stop = cancellationToken.Register(limit.Cancel);
+        try
+        {
+            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(CompilerServer.SocketIn(cacheFolder)), limit.Token);
+            if (!SocketPeer.Of(socket).IsSameUser)
+            {
+                return null;
+            }
+
+            await using NetworkStream stream = new(socket);
+            await CompilerMessages.SendRequestAsync(stream, sources, cacheFolder, limit.Token);
+            return await CompilerMessages.ReadReplyAsync(stream, limit.Token);
+        }
+        catch (Exception absent) when (
+            absent is SocketException or IOException or ArgumentOutOfRangeException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    private static async Task<CompilerOutput> AskChildAsync(
+        IReadOnlyList<CSharpSource> sources, string? cacheFolder, CancellationToken cancellationToken)
     {
         using Process child = Start();
         await using CancellationTokenRegistration kill = cancellationToken.Register(child.Kill);
-        using MemoryStream reply = new();
-        Task<string> errors = child.StandardError.ReadToEndAsync(cancellationToken);
-        Send(sources, child.StandardInput.BaseStream);
-        await Task.WhenAll(errors, child.StandardOutput.BaseStream.CopyToAsync(reply, cancellationToken));
-        await child.WaitForExitAsync(cancellationToken);
-        cancellationToken.ThrowIfCancellationRequested();
-        return child.ExitCode switch
-        {
-            ExitCode.Done => Receive(reply.ToArray()),
-
-            // Ctrl-C may reach the child first.
-            ExitCode.Interrupted => throw new OperationCanceledException(),
-            ExitCode.HostUnfit => throw new HostConfigurationException(await errors),
-            int code => throw new HostConfigurationException(
-                $"The compiler exited with {code}. {Printable.Of(await errors, 400)}".TrimEnd()),
-        };
-    }
-
-    /// <summary>Does the child's work, and returns its exit code.</summary>
-    internal static int Serve()
-    {
-        using StartupProfile? profile = StartupProfile.Start(Verb);
-        using BinaryReader request = new(Console.OpenStandardInput());
-        CSharpSource[] sources = new CSharpSource[request.ReadInt32()];
-        for (int i = 0; i < sources.Length; i++)
-        {
-            sources[i] = new CSharpSource(request.ReadString(), request.ReadBytes(request.ReadInt32()));
-        }
-
+        using StreamReader output = child.StandardOutput;
+        using StreamReader error = child.StandardError;
+        using CancellationTokenSource answered = new();
+        Task<string> errors = error.ReadToEndAsync(answered.Token);
         try
         {
-            Reply(BuiltInCompiler.CompileProgram(sources, CancellationToken.None));
-            return ExitCode.Done;
+            await using Stream input = child.StandardInput.BaseStream;
+            await CompilerMessages.SendRequestAsync(input, sources, cacheFolder, cancellationToken);
+            return await CompilerMessages.ReadReplyAsync(output.BaseStream, cancellationToken);
         }
-        catch (HostConfigurationException incomplete)
+        catch (IOException)
         {
-            Console.Error.Write(incomplete.Message);
-            return ExitCode.HostUnfit;
+            await child.WaitForExitAsync(cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw child.ExitCode switch
+            {
+                // Ctrl-C may reach the child first.
+                ExitCode.Interrupted => new OperationCanceledException(),
+                ExitCode.HostUnfit => new HostConfigurationException(await errors),
+                int code => new HostConfigurationException(
+                    $"The compiler exited with {code}. {Printable.Of(await errors, 400)}".TrimEnd()),
+            };
+        }
+        finally
+        {
+            await answered.CancelAsync();
+            await ((Task)errors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private static Process Start()
     {
         IReadOnlyList<string> self = SelfExecutable.ManagedPrefix();
+        ProcessStartInfo start = new(self[0], [.. self.Skip(1), Verb])
+        {
+            WorkingDirectory = "/",
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (string name in start.Environment.Keys.Where(name => !IsKept(name)).ToArray())
+        {
+            start.Environment.Remove(name);
+        }
+
+        // A kill would leave their sockets behind.
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
+        FunctionCalls.OptimiseLate(start.Environment);
         try
         {
-            return HostProgram.Start(new ProcessStartInfo(self[0], [.. self.Skip(1), Verb])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-
-                // A kill would leave their sockets behind.
-                Environment = { ["DOTNET_EnableDiagnostics"] = "0" },
-            });
+            return HostProgram.Start(start);
         }
         catch (Win32Exception missing)
         {
@@ -83,44 +118,6 @@ internal static class CompilerProcess
         }
     }
 
-    private static void Send(IReadOnlyList<CSharpSource> sources, Stream input)
-    {
-        try
-        {
-            using BinaryWriter request = new(input);
-            request.Write(sources.Count);
-            foreach (CSharpSource source in sources)
-            {
-                request.Write(source.Path);
-                request.Write(source.Content.Length);
-                request.Write(source.Content);
-            }
-        }
-        catch (IOException)
-        {
-            // The child has ended, and its exit code says why.
-        }
-    }
-
-    private static void Reply(CompilerOutput output)
-    {
-        using BinaryWriter reply = new(Console.OpenStandardOutput());
-        reply.Write(output.Image?.Length ?? 0);
-        reply.Write(output.Image ?? []);
-        reply.Write(output.SdkReason ?? "");
-        reply.Write(output.Messages.Count);
-        foreach (string message in output.Messages)
-        {
-            reply.Write(message);
-        }
-    }
-
-    private static CompilerOutput Receive(byte[] bytes)
-    {
-        using BinaryReader reply = new(new MemoryStream(bytes));
-        byte[] image = reply.ReadBytes(reply.ReadInt32());
-        string reason = reply.ReadString();
-        string[] messages = [.. Enumerable.Range(0, reply.ReadInt32()).Select(_ => reply.ReadString())];
-        return new CompilerOutput(image.Length > 0 ? image : null, messages, reason.Length > 0 ? reason : null);
-    }
+    private static bool IsKept(string name) =>
+        s_keptPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
 }

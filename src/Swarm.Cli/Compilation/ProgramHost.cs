@@ -2,6 +2,8 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
+using Swarm.Cli.Local;
+using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 using Swarm.Sdk.Steering;
@@ -47,10 +49,13 @@ internal static partial class ProgramHost
         byte[] image = File.ReadAllBytes(assembly);
         Assembly program = new AssemblyLoadContext("campaign").LoadFromStream(new MemoryStream(image));
         CodeBundle.Hosted = (program, image);
-        return CallMain(program, source, arguments);
+        return WaitUntilReleased() ? CallMain(program, source, arguments) : ExitCode.Interrupted;
     }
 
-    /// <summary>The same for the program of the activity that this process is.</summary>
+    /// <summary>The file that a command locks to hold its program back until the launch request is written.</summary>
+    internal static string HoldOf(string request) => request + ".lock";
+
+    /// <summary>Calls the entry point of the program of the activity that this process is.</summary>
     [StackTraceHidden]
     internal static int RunInSwarm()
     {
@@ -84,6 +89,22 @@ internal static partial class ProgramHost
         }
 
         return Environment.ExitCode;
+    }
+
+    // Meanwhile a second core prepares the methods of the start-up profile. False if the command has ended instead.
+    private static bool WaitUntilReleased()
+    {
+        if (Environment.GetEnvironmentVariable(LaunchRequest.Variable) is not { } request)
+        {
+            return true;
+        }
+
+        if (File.Exists(HoldOf(request)))
+        {
+            FileLock.WaitForRelease(HoldOf(request));
+        }
+
+        return File.Exists(request);
     }
 
     // Otherwise a program whose command was killed would go on adding steps, unseen.

@@ -22,6 +22,7 @@ internal sealed partial class FileLock : IDisposable
     private const int Exclusive = 2;
     private const int NonBlocking = 4;
     private const int Unlock = 8;
+    private const int Interrupted = 4;
     private const int WouldBlock = 11;
 
     private readonly SafeFileHandle _file;
@@ -30,11 +31,15 @@ internal sealed partial class FileLock : IDisposable
 
     /// <summary>Takes a shared lock; null while an exclusive one is held.</summary>
     /// <exception cref="HostConfigurationException">The file cannot be opened or locked.</exception>
-    internal static FileLock? TryShared(string path) => Try(path, Shared);
+    internal static FileLock? TryShared(string path) => Try(path, Shared | NonBlocking);
 
     /// <summary>Takes an exclusive lock; null while any lock is held.</summary>
     /// <exception cref="HostConfigurationException">The file cannot be opened or locked.</exception>
-    internal static FileLock? TryExclusive(string path) => Try(path, Exclusive);
+    internal static FileLock? TryExclusive(string path) => Try(path, Exclusive | NonBlocking);
+
+    /// <summary>Blocks until no exclusive lock is held.</summary>
+    /// <exception cref="HostConfigurationException">The file cannot be opened or locked.</exception>
+    internal static void WaitForRelease(string path) => Try(path, Shared)?.Dispose();
 
     /// <summary>Releases the lock.</summary>
     public void Dispose()
@@ -56,12 +61,18 @@ internal sealed partial class FileLock : IDisposable
         }
 
         SafeFileHandle file = new(descriptor, ownsHandle: true);
-        if (Lock(descriptor, kind | NonBlocking) == 0)
+        int error;
+        do
         {
-            return new FileLock(file);
-        }
+            if (Lock(descriptor, kind) == 0)
+            {
+                return new FileLock(file);
+            }
 
-        int error = Marshal.GetLastPInvokeError();
+            error = Marshal.GetLastPInvokeError();
+        }
+        while (error == Interrupted);
+
         file.Dispose();
         return error == WouldBlock ? null : throw Unusable(path, error);
     }

@@ -34,6 +34,9 @@ internal sealed record LocalFolder(string Path)
     internal AgentAddress? Address =>
         ReadSocket() is { } socket ? AgentAddress.OfSocket(AgentName, socket) : null;
 
+    /// <summary>Where the agent listens, unless that path is too long or its file system has no sockets.</summary>
+    internal string UsualSocket => In(SocketName);
+
     // Commands may differ in TMPDIR and XDG_RUNTIME_DIR, so the agent records where it listens.
     private string SocketRecord => In("socket.path");
 
@@ -67,7 +70,7 @@ internal sealed record LocalFolder(string Path)
     internal string ChooseSocket()
     {
         ForgetSocket();
-        string socket = SocketFolder.CanBind(In(SocketName)) ? In(SocketName) : SocketFolder.CreateFor(SocketName);
+        string socket = SocketFolder.CanBind(UsualSocket) ? UsualSocket : SocketFolder.CreateFor(SocketName);
         File.WriteAllText(SocketRecord + ".new", socket);
         File.Move(SocketRecord + ".new", SocketRecord, overwrite: true);
         return socket;
@@ -76,7 +79,7 @@ internal sealed record LocalFolder(string Path)
     /// <summary>Removes the record of the control socket, and its temporary folder if it has one.</summary>
     internal void ForgetSocket()
     {
-        if (ReadSocket() is { } socket && socket != In(SocketName))
+        if (ReadSocket() is { } socket && socket != UsualSocket)
         {
             SocketFolder.Remove(socket);
         }

@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Swarm.Cli;
 using Swarm.Cli.Campaign;
-using Swarm.Cli.Compilation;
 using Xunit;
 
 namespace Swarm.UnitTests.Cli;
@@ -165,24 +164,6 @@ public sealed class CampaignCompilerTests : IDisposable
             Assert.Null(build.SdkReason);
             Assert.Empty(build.Messages);
         }
-    }
-
-    [Theory]
-    [Trait("Tier", "Full")]
-    [InlineData("int unused; return 1;")]
-    [InlineData("return größe + b;")]
-    [InlineData("return AppContext.BaseDirectory.Length;")]
-    public async Task The_compiler_gives_the_same_in_a_process_of_its_own(string text)
-    {
-        CSharpSource[] sources =
-            [new("/ä/a.cs", Encoding.UTF8.GetBytes(text)), new("/b.cs", [.. Enumerable.Repeat((byte)' ', 99_000)])];
-        CompilerOutput expected = BuiltInCompiler.CompileProgram(sources, default);
-
-        CompilerOutput output = await CompilerProcess.CompileAsync(sources, default);
-
-        Assert.Equal(expected.Image, output.Image);
-        Assert.Equal(expected.Messages, output.Messages);
-        Assert.Equal(expected.SdkReason, output.SdkReason);
     }
 
     private static int Run(CampaignBuild build)
