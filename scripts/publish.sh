@@ -12,7 +12,7 @@ set -euo pipefail
 [[ $# -gt 0 && $1 != -* ]] || { sed -n '2,10s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 cd "$(dirname "$0")/.."
 
-folder=$1 kind=
+folder=$1 kind='' gives_way=0
 shift
 [[ $* != --native && $* != --portable ]] || { kind=$1; shift; }
 common=(-p:RunAnalyzers=false -nodeReuse:false -nologo -v quiet -clp:NoSummary)
@@ -29,7 +29,7 @@ copy_published() {
 
 publish_managed() {
   rm -f "$folder/swarm-managed"
-  dotnet publish src/Swarm.Cli -o "$folder" "$@" "${common[@]}" </dev/null
+  nice -n "$gives_way" dotnet publish src/Swarm.Cli -o "$folder" "$@" "${common[@]}" </dev/null
 }
 
 publish_native() {
@@ -40,6 +40,8 @@ publish_native() {
   dotnet build src/Swarm.Cli -c Release "${common[@]}"
 
   # Both compilers leave cores idle, so they run side by side, and only one may touch the projects that they share.
+  # The native one takes several times as long, so the other gets the time that it leaves, at a niceness of 10.
+  gives_way=$(($(nice) < 10 ? 10 - $(nice) : 0))
   # Unlike a background job, a pipeline ends with Ctrl-C.
   scripts/build-native.sh Native "$folder/swarm-native" -p:BuildProjectReferences=false -p:RestoreRecursive=false 2>&1 \
     | { publish_managed && cat >&2; } || exit $((PIPESTATUS[1] == 0 ? 3 : 1))
