@@ -22,6 +22,7 @@ internal static class ActivitiesBenchmark
     {
         BenchmarkParts parts = new(isWanted, figures);
         await LocalPipelineBenchmark.RunAsync(parts, figures, ct);
+        await parts.RunAsync("first.cold", () => NewSwarmBenchmark.RunLocalAsync(figures, ct));
         await parts.RunAsync("first.agents", () => NewSwarmBenchmark.RunAsync(figures, ct));
         await parts.RunAsync("first.idle", () => NewSwarmBenchmark.RunIdleAsync(figures, ct));
         await parts.RunAsync("functions", () => FunctionBenchmark.RunAsync(figures, ct));

@@ -22,7 +22,7 @@ internal static class ManagedBenchmark
             "first.list", "ms for campaign list", Commands, (native, managed),
             async swarm => 1000 * (await swarm.CommandAsync(["campaign", "list"], ct)).Seconds));
         await WithSwarmsAsync(
-            "first.warm", 3, (native, managed) => PeersBenchmark.CompareBuildsAsync(native, managed, figures, ct));
+            "builds", 3, (native, managed) => PeersBenchmark.CompareBuildsAsync(native, managed, figures, ct));
 
         Task WithSwarmsAsync(string part, int agents, Func<BenchSwarm, BenchSwarm, Task> compare) =>
             parts.RunAsync(part, async () =>

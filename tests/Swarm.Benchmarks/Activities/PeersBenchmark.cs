@@ -85,8 +85,8 @@ internal static class PeersBenchmark
     {
         List<Contender> builds =
         [
-            Contender.Of("first.warm.native", native, ct),
-            Contender.Of("first.warm.managed", managed, ct) with { IsPeer = true },
+            Contender.Of("builds.native", native, ct),
+            Contender.Of("builds.managed", managed, ct) with { IsPeer = true },
         ];
         foreach (Case one in new[] { s_noops, s_trues, s_single })
         {

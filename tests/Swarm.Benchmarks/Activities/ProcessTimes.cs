@@ -30,6 +30,15 @@ internal static class ProcessTimes
         return ticks / TicksPerSecond;
     }
 
+    /// <summary>The processor seconds that the machine has spent in programs and in the kernel.</summary>
+    internal static double MachineCpuSeconds()
+    {
+        // The fields are user, nice, system, idle, iowait, irq and softirq.
+        long[] ticks = [.. File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..8]
+            .Select(field => long.Parse(field, CultureInfo.InvariantCulture))];
+        return (ticks.Sum() - ticks[3] - ticks[4]) / TicksPerSecond;
+    }
+
     /// <summary>
     /// A field of a process's status, in bytes: <c>VmRSS</c> is the current size and <c>VmHWM</c> the peak.
     /// </summary>
