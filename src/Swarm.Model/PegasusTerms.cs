@@ -9,7 +9,8 @@ internal static partial class PegasusTerms
     /// <summary>The property that lists what a generated sub-workflow may read.</summary>
     internal const string GeneratedReads = "swarm.generated.reads";
 
-    private const string SiteVariable = "PEGASUS_SITE";
+    /// <summary>The variable that names the site of a job.</summary>
+    internal const string SiteVariable = "PEGASUS_SITE";
 
     /// <summary>The metadata that marks a campaign as an imported Pegasus workflow.</summary>
     internal static KeyValuePair<string, string> Mark => new("imported-from", "pegasus");
@@ -54,6 +55,7 @@ internal static partial class PegasusTerms
         "Limit" => "dagman.CATEGORY.maxjobs",
         "FailsOn" => "pegasus.exitcode.failuremsg",
         "On" => "site",
+        "By" => $"the property swarm.plugin.SITE={arguments.Trim('"')}",
         "StayAtSite" => "--site",
         "Container" => $"image: {arguments}",
         "With" when arguments.Split(", ", 2) is ["\"flags\"", var flags] => $"pegasus.glite.arguments={flags}",
@@ -72,7 +74,7 @@ internal static partial class PegasusTerms
     [GeneratedRegex(
         """(?<=\.Writable\(\)), as in \.Reads\("reads\.gz"\.Writable\(\)\)"""
         + @"|, which \.ReadOnly\(\) can avoid|; \.WaitsUpTo\(…\) allows a longer wait"
-        + @"|, or override it in a profile \(--profile\)")]
+        + @"|, or override it in a profile \(--profile\)|(?<=does not exist; )\.Reads\(\.\.\.\) it, or ")]
     private static partial Regex WithoutCounterpart();
 
     [GeneratedRegex("add it or its folder to Data in the bounds of '[^']*'")]

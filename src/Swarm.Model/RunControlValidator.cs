@@ -94,7 +94,7 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
             Add("its retries raise the memory limit, but it has none", "add .Needs(memory: \"2 GiB\")");
         }
 
-        if (policy.TimePercent > 100 && activity.TimeLimit is null)
+        if (policy.TimePercent > 100 && activity.TimeLimit is null && !BatchSystems.RaisesOnlyWalltime(activity))
         {
             Add("its retries raise the time limit, but it has none", "add .Within(...)");
         }

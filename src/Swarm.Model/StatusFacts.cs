@@ -89,6 +89,14 @@ public sealed record StatusFacts
         Wait = state.IsFinal() ? change.Wait : note.Wait,
     };
 
+    /// <summary>Whether a broken node could explain a failure, unlike an exceeded request or a refusal.</summary>
+    internal bool MayBeOfNode(ErrorCode code) => code switch
+    {
+        ErrorCode.OutOfMemory or ErrorCode.TimedOut or ErrorCode.OutputMissing or ErrorCode.OutputRejected => false,
+        ErrorCode.CannotStart => Cause != StatusCause.None || Output.Length > 0,
+        _ => true,
+    };
+
     /// <summary>Whether a log or a snapshot needs them beside their text.</summary>
     internal bool AreStoredWith(string text) => !IsRead && (text.Length > 0 || this != None);
 

@@ -23,6 +23,7 @@ public sealed record Wait(WaitKind Kind, string Subject = "")
         WaitKind.Agent or WaitKind.Holder or WaitKind.AbsentAgent => $"agent '{Subject}'",
         WaitKind.Disk => "disk space",
         WaitKind.Suspension => "a suspended batch job",
+        WaitKind.IdleWorkers => $"room that the idle workers of group '{Subject}' may hold",
         _ => Subject.Length > 0 ? Subject : "an unreachable host",
     };
 

@@ -92,4 +92,7 @@ public enum WaitKind
 
     /// <summary>The program of an open campaign, which has to be run again. The subject is the campaign's id.</summary>
     Program = 29,
+
+    /// <summary>Room in a batch system, where a worker group keeps idle nodes. The subject is the group.</summary>
+    IdleWorkers = 30,
 }

@@ -106,8 +106,11 @@ public sealed class ActivityContext
     /// <summary>For a delegated activity, a file name that its attempts share, although their ids differ.</summary>
     internal string? DelegatedKey { get; init; }
 
-    /// <summary>The same task array in a resumed campaign, and the folder of the attempt that failed there.</summary>
+    /// <summary>The same task array in a resumed campaign, and the folder of its last attempt there.</summary>
     internal (ActivityId Id, string Folder)? Resumed { get; init; }
+
+    /// <summary>The number of failed elements at which a task array stops.</summary>
+    internal int MaxFailedElements { get; init; } = int.MaxValue;
 
     /// <summary>The size limit of each of the two logs.</summary>
     internal long MaxLogBytes { get; init; } = long.MaxValue;

@@ -25,4 +25,9 @@ public interface IPilotHost
     /// <summary>Cancels jobs and waits up to the limit for them to end.</summary>
     /// <returns>Whether they ended.</returns>
     ValueTask<bool> EndPilotsAsync(IReadOnlyCollection<string> ids, TimeSpan limit);
+
+    /// <summary>Notes whether a worker group keeps idle nodes while other jobs of the user wait for room.</summary>
+    internal void SetBlocking(string group, bool isBlocking)
+    {
+    }
 }

@@ -133,6 +133,10 @@ internal sealed record Feature(string Name, string Description)
         IsUsedByCampaign = campaign => campaign.Settings.StopAfterFailures != 0,
     };
 
+    /// <summary>It needs protocol 24, because an older agent would find the campaign invalid.</summary>
+    internal static Feature RaisedWalltimes { get; } = OfActivityOrBody(
+        "raised-walltimes", "retries that raise a walltime without a time limit", BatchSystems.RaisesOnlyWalltime);
+
     /// <summary>The features of an activity that need protocol 24.</summary>
     internal static IReadOnlyList<Feature> StartControls { get; } =
     [
@@ -232,6 +236,7 @@ internal sealed record Feature(string Name, string Description)
         OpenCampaigns,
         .. StartControls,
         FailureLimits,
+        RaisedWalltimes,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -14,6 +14,7 @@ internal static class LaterFeatures
         (Feature.Functions, ProtocolVersion.AutomaticReplication),
         (Feature.WorkerGroups, ProtocolVersion.WorkerGroups),
         .. Feature.StartControls.Select(feature => (feature, ProtocolVersion.StartControls)),
+        (Feature.RaisedWalltimes, ProtocolVersion.RaisedWalltimes),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

@@ -10,6 +10,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
 
     private const int MaxFailureFindings = 20;
     private const int MaxRetryFindings = 5;
+    private const int CheckpointExitCode = 85;
 
     internal List<Finding> Find(List<Setback> setbacks)
     {
@@ -155,6 +156,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
     private string? UnprovenNodeOf(List<Setback> group) =>
         group.SelectMany(one => one.Activity.Attempts.Where(attempt => attempt.Code == one.Code))
             .Select(attempt => WorkerNames.HostOf(attempt.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
+        && group[0].Facts.MayBeOfNode(group[0].Code)
         && (group[0].Cause.Rule == FailureRule.CommandNotFound
             || !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
                 && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node))
@@ -193,12 +195,20 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         yield return first.Attempt is { Figures.RunMicros: > 0 } attempt && first.Code != ErrorCode.CannotStart
             ? scope.LogsStep(first.Activity, attempt)
             : scope.ActivityStep("See its inputs and attempts", "show", first.Activity);
-        if (first.IsFinal && scope.Trace.IsFromPegasus && first.Facts.HasSavedCheckpoint)
+        if (first.IsFinal && first.Facts.HasSavedCheckpoint)
         {
-            yield return scope.RetryStep("If it only stopped for a checkpoint, raise dagman.retry, or continue it now");
+            yield return scope.RetryStep(scope.Trace.IsFromPegasus
+                ? "If it only stopped for a checkpoint, raise dagman.retry, or continue it now"
+                : "Allow more attempts with .Retry(n), which continue from its checkpoint, or continue it now");
         }
 
-        yield return new NextStep(Advice(first.Activity.Definition, rule, group));
+        // The program has asked to be continued, so nothing is wrong with it.
+        if (rule == FailureRule.ExitCode && first.Facts is { ExitCode: CheckpointExitCode, HasSavedCheckpoint: true })
+        {
+            yield break;
+        }
+
+        yield return new NextStep(new FailureAdvice(scope, successes, group).For(first, rule));
         if (first.IsFinal)
         {
             if (rule.Origin == FaultOrigin.Undetermined && UnprovenNodeOf(group) is { } node)
@@ -210,34 +220,5 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             yield return rule.ChangesCampaign
                 ? scope.ResumeStep() : scope.RetryStep("If the campaign itself needs no change, retry it");
         }
-    }
-
-    private string Advice(ActivityDefinition definition, FailureRule rule, List<Setback> group)
-    {
-        if (rule != FailureRule.OutOfMemory && rule != FailureRule.TimedOut)
-        {
-            return rule.Advice;
-        }
-
-        OutcomeTable.KindRuns siblings = successes[definition.Kind];
-        KindBaseline? baseline = scope.Context.Baselines.GetValueOrDefault(definition.Kind);
-        long memory = Math.Max(
-            Math.Max(siblings.PeakMemoryBytes, baseline?.PeakMemoryBytes ?? 0),
-            group.Max(one => Math.Max(
-                one.Activity.Definition.Needs.MemoryBytes, one.Attempt?.Figures?.Usage.PeakMemoryBytes ?? 0)));
-        long time = Math.Max(
-            Math.Max(siblings.LongestMicros, baseline?.P95RunMicros ?? 0),
-            group.Max(one => Math.Max(
-                one.Activity.Definition.TimeLimitMicros,
-                (one.Attempt?.RunMicros(0) ?? 0) / 1_000_000 * 1_000_000)));
-        string advice = rule == FailureRule.OutOfMemory && memory > 0
-                ? $"{rule.Advice}, for example "
-                    + ResourceAdvisor.NeedsCall(
-                        definition.Needs with { MemoryBytes = ResourceAdvisor.MemoryFor(memory) })
-            : rule == FailureRule.TimedOut && time > 0
-                ? $"{rule.Advice}, for example {ResourceAdvisor.WithinCall(ResourceAdvisor.TimeLimitFor(time))}"
-            : rule.Advice;
-        return !scope.Context.CommandLine.Contains(" --profile", StringComparison.Ordinal) ? advice
-            : $"{advice}, or '{(rule == FailureRule.TimedOut ? "time" : "memory")}' in the profile, which wins";
     }
 }

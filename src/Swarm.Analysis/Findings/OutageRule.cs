@@ -11,7 +11,8 @@ internal static class OutageRule
     internal static IEnumerable<Finding> Find(AnalysisScope scope) =>
         from wait in scope.Context.Waits
         where wait.Remedy.Length > 0
-            && wait.Facts.Wait is { IsOutage: true } or { Kind: WaitKind.Lease or WaitKind.Suspension }
+            && wait.Facts.Wait is { IsOutage: true }
+                or { Kind: WaitKind.Lease or WaitKind.Suspension or WaitKind.IdleWorkers }
         from first in scope.Trace.Activities.Where(one => one.Name == wait.Activity).Take(1)
         where !first.State.IsFinal()
         select scope.WithBlocked(

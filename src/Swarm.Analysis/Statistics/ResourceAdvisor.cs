@@ -31,7 +31,10 @@ internal static class ResourceAdvisor
             foreach (TracedAttempt attempt in activity.Attempts)
             {
                 ranOutOfMemory |= attempt.Code == ErrorCode.OutOfMemory;
-                timedOut |= attempt.Code == ErrorCode.TimedOut;
+
+                // A walltime may be shorter than the time limit.
+                timedOut |= attempt.Code == ErrorCode.TimedOut && (attempt.Facts.Cause != StatusCause.WallTimeEnded
+                    || attempt.RunMicros(nowMicros) >= activity.Definition.TimeLimitMicros);
                 peak = Math.Max(peak, attempt.Figures?.Usage.PeakMemoryBytes ?? 0);
                 if (attempt.Outcome() == AttemptOutcome.Succeeded)
                 {

@@ -94,18 +94,21 @@ public sealed class TracedActivity
     private bool Outdates(in TraceChange change, TracedAttempt done) => Definition.IsHook
         || (change is { State: ActivityState.Created, Code: ErrorCode.None } && change.Attempt == done.Number);
 
-    private static TracedAttempt Advance(TracedAttempt open, in TraceChange change, StatusFacts facts)
+    private TracedAttempt Advance(TracedAttempt open, in TraceChange change, StatusFacts facts)
     {
+        // A batch job stays in StagingIn while it is queued, so only its figures can show how long it has staged.
+        bool isBatchJob = Definition.Kind.IsBatchJob;
         if (change.State is ActivityState.StagingIn or ActivityState.Running)
         {
             return open.RunningMicros > 0 ? open with { State = change.State }
                 : change.State == ActivityState.Running
                     ? open with { State = change.State, RunningMicros = change.Micros }
-                : open with { State = change.State, StagingMicros = change.Micros };
+                : open with { State = change.State, StagingMicros = isBatchJob ? 0 : change.Micros };
         }
 
         // Short phases are never reported, so the agent's own measurements place them, counting back from the result.
         (long staging, long running, long delay) = (open.StagingMicros, open.RunningMicros, 0);
+        staging = isBatchJob && running == 0 && open.State == ActivityState.StagingIn ? change.Micros : staging;
 
         // A canceled program stops only after its change.
         if (change.Figures is { } figures

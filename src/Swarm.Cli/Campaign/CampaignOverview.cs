@@ -17,6 +17,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     private const int MaxRows = 40;
     private const int MaxGroups = 15;
     private const int MaxOutputs = 20;
+    private const int MaxReasons = 5;
     private const int MaxFetched = 20_000;
     private const int MaxSearched = 1_000;
 
@@ -76,6 +77,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         }
 
         new FailureGroups(id, context.AgentFlag).AddTo(overview, [.. failed.Where(one => !one.IsExcused)], report);
+        overview.Lines("", "canceled", await CancelReasonsAsync(report, cancellationToken));
         overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
         IEnumerable<string> warnings =
             report.Warnings.Select(line => line == Leftovers.FetchLine(id) ? line + context.AgentFlag : line);
@@ -161,6 +163,23 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             : count <= MaxFetched ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken) : [];
         overview.Table("", "", Groups(all))
             .Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
+    }
+
+    private async Task<string[]> CancelReasonsAsync(CampaignReport report, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ActivitySummary> canceled =
+            [.. report.Activities.Where(one => one.State == ActivityState.Canceled)];
+        if (canceled.Count == 0 && report.Summary.Canceled > 0)
+        {
+            ActivityFilter filter = new() { States = [ActivityState.Canceled] };
+            canceled = await ListAsync(report.Summary.Id, filter, MaxSearched, cancellationToken);
+        }
+
+        return
+        [
+            .. canceled.Where(one => one is { IsExcused: false, Message.Length: > 0 })
+                .Select(one => Printable.Of(MessageLayout.Headline(one.Message), 300)).Distinct().Take(MaxReasons),
+        ];
     }
 
     // A result that a later step reads is not among the published files.

@@ -47,6 +47,9 @@ public sealed record RunOrder(
     /// <summary>The attempt whose elements it may continue with, if this agent has its workspace; or null.</summary>
     public ResumedAttempt? Resumed { get; init; }
 
+    /// <summary>The campaign's limit on failures if no retry is left, so that a failed element stays failed.</summary>
+    public int? MaxFailedElements { get; init; }
+
     /// <summary>The lost outputs that this attempt makes again, if another activity has read them.</summary>
     public OutputManifest? EarlierOutputs { get; init; }
 

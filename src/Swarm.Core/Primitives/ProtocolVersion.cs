@@ -149,6 +149,12 @@ public static class ProtocolVersion
     /// <summary>A campaign can stop after a number of failed activities.</summary>
     public const int FailureLimits = 24;
 
+    /// <summary>A resume ignores the options that only request resources or a place.</summary>
+    public const int RequestOptions = 24;
+
+    /// <summary>A retry can raise the walltime of a batch job that has no time limit.</summary>
+    public const int RaisedWalltimes = 24;
+
     /// <summary>The ledger decides by the facts of an outcome or a note, and no longer reads its text.</summary>
     public const int TypedStatus = 24;
 

@@ -92,6 +92,8 @@ public sealed class StallQueries
     {
         WaitKind.Disk => "free some space; the work then goes on by itself",
         WaitKind.Suspension => "wait until the batch system resumes it, or cancel the work",
+        WaitKind.IdleWorkers =>
+            $"if the job needs their place, run 'swarm worker set {Printable.Of(wait.Subject, 40)} --min 0'",
         _ => $"bring {wait.Awaited} back; the work then goes on by itself",
     };
 
@@ -269,7 +271,8 @@ public sealed class StallQueries
             return noted switch
             {
                 { Kind: WaitKind.Lease } => new Wait(WaitKind.Lease, campaign.Activities[index].Holder.Agent.Text),
-                { Kind: WaitKind.Suspension } or { IsOutage: true } => noted with { UntilMicros = 0 },
+                { Kind: WaitKind.Suspension or WaitKind.IdleWorkers } or { IsOutage: true } =>
+                    noted with { UntilMicros = 0 },
                 _ => null,
             };
         }

@@ -34,7 +34,7 @@ internal sealed partial class BatchJobRequest
             MemoryMib = (activity.Resources.MemoryBytes / nodes + (1 << 20) - 1) >> 20,
             GpusPerNode = (int)Divide("gpus", activity.Resources.Gpus, nodes),
             IsExclusive = Text("exclusive") is "yes" or "true",
-            Walltime = Time("walltime") ?? activity.TimeLimit,
+            Walltime = ReadWalltime() ?? activity.TimeLimit,
             Queue = Text("partition") + Text("queue"),
             Account = Text("account"),
             Qos = Text("qos"),
@@ -112,10 +112,6 @@ internal sealed partial class BatchJobRequest
     [GeneratedRegex("^(srun|mpirun|mpiexec)( (-np? [0-9]+|--ntasks=[0-9]+|--mpi=[a-z0-9_]+))*$")]
     private static partial Regex PlainLauncher();
 
-    // Hours may exceed 23, and days end with a hyphen as in Slurm or with a dot as in .NET.
-    [GeneratedRegex(@"^(?:([0-9]{1,4})[-.])?([0-9]{1,5}):([0-5][0-9]):([0-5][0-9])\z")]
-    private static partial Regex Walltime();
-
     // Quotes group words as in a shell. One that is not closed is an ordinary character.
     [GeneratedRegex("""(?>"[^"]*"|'[^']*'|[^ ])+""")]
     private static partial Regex Flag();
@@ -175,23 +171,14 @@ internal sealed partial class BatchJobRequest
         return all == 0 ? 0 : Math.Max(1, all / parts);
     }
 
-    private TimeSpan? Time(string option)
+    private TimeSpan? ReadWalltime()
     {
-        if (Text(option) is not { Length: > 0 } text)
+        TimeSpan? time = BatchSystems.WalltimeOf(_activity);
+        if (time is null && Text(BatchSystems.WalltimeOption) is { Length: > 0 } text)
         {
-            return null;
+            _problems.Add($"the option walltime is '{Printable.Of(text)}'; write 1:30:00, 48:00:00 or 2-00:00:00");
         }
 
-        GroupCollection parts = Walltime().Match(text).Groups;
-        TimeSpan time = new(Part(1), Part(2), Part(3), Part(4));
-        if (time > TimeSpan.Zero)
-        {
-            return time;
-        }
-
-        _problems.Add($"the option {option} is '{Printable.Of(text)}'; write 1:30:00, 48:00:00 or 2-00:00:00");
-        return null;
-
-        int Part(int i) => parts[i].Success ? int.Parse(parts[i].ValueSpan, CultureInfo.InvariantCulture) : 0;
+        return time;
     }
 }

@@ -92,6 +92,10 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         Queue.CancelAsync(ids, limit);
 
     /// <inheritdoc/>
+    void IPilotHost.SetBlocking(string group, bool isBlocking) =>
+        _ = isBlocking ? Queue.BlockingGroups.TryAdd(group, true) : Queue.BlockingGroups.TryRemove(group, out _);
+
+    /// <inheritdoc/>
     public ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
         ValueTask.FromResult(new BatchJobRequest(context.Spec, system).Elements > 0
             ? MapResumeStore.CheckInputs(context) : PluginOutcome.Done);
@@ -160,16 +164,16 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         try
         {
             Array.ForEach([.. scripts.Zip(ids)], job => parts.Add(job.First, job.Second));
-            PluginOutcome outcome = await parts.WaitAsync();
+            PluginOutcome outcome = await FinishAsync(context, parts);
 
             // The agent crashed before all parts were submitted. The submitted ones have now ended and are in the
             // journal, so the run that follows a null result only does the rest.
-            return unsubmitted > 0 ? null : _earlier!.Close(context, outcome);
+            return unsubmitted > 0 && !parts.IsAtLimit ? null : _earlier!.Close(context, outcome);
         }
         catch (OperationCanceledException) when (!context.TryLeaveRunning())
         {
             await CancelAsync(context, parts);
-            throw new ProgramStoppedException(parts.Usage, cancellationToken);
+            throw parts.Stopped();
         }
     }
 
@@ -241,7 +245,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             }
 
             isSubmitted = true;
-            return _earlier.Close(context, await parts.WaitAsync());
+            return _earlier.Close(context, await FinishAsync(context, parts));
         }
         catch (Exception failure) when (failure is OperationCanceledException
             ? parts.Jobs.Count == 0 || !context.TryLeaveRunning() : !isSubmitted)
@@ -249,11 +253,22 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             await CancelAsync(context, parts);
             if (failure is OperationCanceledException)
             {
-                throw new ProgramStoppedException(parts.Usage, cancellationToken);
+                throw parts.Stopped();
             }
 
             throw;
         }
+    }
+
+    private async ValueTask<PluginOutcome> FinishAsync(ActivityContext context, SubmittedArrays parts)
+    {
+        PluginOutcome outcome = await parts.WaitAsync();
+        if (parts.IsAtLimit)
+        {
+            await CancelAsync(context, parts);
+        }
+
+        return outcome;
     }
 
     // Submits the elements in arrays as large as the site accepts. Returns the reason for a permanent rejection, or
@@ -269,6 +284,11 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             if (order.AtOnce > 0 && order.AtOnce < open.Length)
             {
                 await parts.WaitAsync();
+            }
+
+            if (parts.IsAtLimit)
+            {
+                break;
             }
 
             int[] some = open[next..Math.Min(open.Length, next + sizer.Size)];

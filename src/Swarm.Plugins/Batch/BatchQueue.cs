@@ -59,6 +59,9 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         _ending.Dispose();
     }
 
+    /// <summary>The worker groups that keep idle nodes while other jobs of the user wait for room.</summary>
+    internal ConcurrentDictionary<string, bool> BlockingGroups { get; } = [];
+
     /// <summary>Begins an attempt's wait for the batch system.</summary>
     internal ControllerWait WaitOf(ActivityContext context) => new(system, context, site.Time);
 

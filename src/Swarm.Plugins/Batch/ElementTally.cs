@@ -1,5 +1,6 @@
 using Swarm.Model;
 using Swarm.Plugins.Map;
+using Swarm.Plugins.Shell;
 
 namespace Swarm.Plugins.Batch;
 
@@ -12,6 +13,7 @@ namespace Swarm.Plugins.Batch;
 internal sealed class ElementTally(ElementJournal journal, int open, IProgress<ActivityProgress> progress)
 {
     private const int MaxShown = 3;
+    private const int MaxLength = 400;
 
     private readonly SortedDictionary<int, PluginOutcome> _failed = [];
     private ProgramUsage _usage = ProgramUsage.None;
@@ -21,6 +23,12 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
 
     /// <summary>What the ended elements have used.</summary>
     internal ProgramUsage Usage => _usage;
+
+    /// <summary>How many elements have failed, other than by a fault of the infrastructure.</summary>
+    internal int Failures { get; private set; }
+
+    /// <summary>How many elements have not ended.</summary>
+    internal int Unfinished => journal.Count - _ended;
 
     /// <summary>Records an element's outcome.</summary>
     internal void Add(int element, PluginOutcome outcome)
@@ -36,6 +44,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         else
         {
             _failed[element] = outcome;
+            Failures += outcome.Code.IsInfrastructure() ? 0 : 1;
         }
 
         string failures = _failed.Count > 0 ? $", {_failed.Count} failed" : "";
@@ -59,7 +68,8 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     }
 
     /// <summary>
-    /// The combined outcome. An infrastructure error is reported only if no element failed for another reason.
+    /// The combined outcome. An exceeded limit comes first, so that a retry raises it. An infrastructure error is
+    /// reported only if no element failed for another reason.
     /// </summary>
     internal PluginOutcome Sum(ActivitySpec activity)
     {
@@ -68,9 +78,11 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
             return PluginOutcome.Done with { Usage = _usage, Ran = _ran };
         }
 
-        ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure()).First();
+        ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure())
+            .ThenBy(one => one is not (ErrorCode.OutOfMemory or ErrorCode.TimedOut)).First();
         Func<int, string> nameOf = ElementTable.NamesOf(activity);
-        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{nameOf(one.Key)} ({one.Value.Message})");
+        IEnumerable<string> shown = _failed.Take(MaxShown).Select(
+            one => $"{nameOf(one.Key)} ({Printable.Of(ProcessOutcome.OneLine(one.Value.Message), MaxLength)})");
         string more = _failed.Count > MaxShown ? ", …" : "";
         string message = $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}";
         return new PluginOutcome(code, message)

@@ -33,6 +33,9 @@ internal interface IBatchSystem
     /// <summary>The limit on arrays that a refusal names.</summary>
     ArrayLimit LimitIn(string error) => ArrayLimit.None;
 
+    /// <summary>The number by which this system calls an array's first element.</summary>
+    int FirstIndex => 0;
+
     /// <summary>Whether quotes in the option <c>flags</c> are part of this system's own syntax.</summary>
     bool KeepsQuotes => false;
 

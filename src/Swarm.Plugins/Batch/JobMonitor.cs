@@ -177,6 +177,9 @@ internal sealed class JobMonitor(
 
         // A listing can be older than the marker.
         string note = isWaiting == isListedWaiting ? status?.Note ?? "" : "";
+        string? group = isWaiting && pollError is null && status is { Note.Length: > 0, Remedy: "" }
+            ? queue.BlockingGroups.Keys.Min(StringComparer.Ordinal) : null;
+        note += group is null ? "" : $", while the group '{group}' keeps idle workers";
         string line = pollError is not null ? $"{silent} is not responding: {pollError}"
             : status is null && isWaiting ? $"submitted as {job}"
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
@@ -186,7 +189,8 @@ internal sealed class JobMonitor(
         {
             IsWaiting = isWaiting,
             Suspensions = suspensions,
-            Wait = status is { IsSuspended: true } && !isWaiting ? new Wait(WaitKind.Suspension) : null,
+            Wait = status is { IsSuspended: true } && !isWaiting ? new Wait(WaitKind.Suspension)
+                : group is null ? null : new Wait(WaitKind.IdleWorkers, group),
         });
     }
 
@@ -225,8 +229,9 @@ internal sealed class JobMonitor(
                 + $"'swarm agent doctor --batch {system.Name}'");
         }
 
-        string systemLog = index is null ? Tail(script.SystemLogPath) : "";
-        if (BatchText.ShowsMemoryKill(systemLog))
+        // An array of one element has the log of a single job.
+        if (BatchText.ShowsMemoryKill(Tail(script.SystemLogPath))
+            || (index + system.FirstIndex is { } n && BatchText.ShowsMemoryKill(Tail($"{script.SystemLogPath}{n}"))))
         {
             status = status with { Code = ErrorCode.OutOfMemory };
         }
@@ -238,14 +243,14 @@ internal sealed class JobMonitor(
         else if (isOwn)
         {
             int code = exit ?? (status.Code == ErrorCode.Signal ? SignalBase + status.ExitCode : status.ExitCode);
-            // The two logs hold the output of all elements, so their tails cannot be attributed to one.
-            bool isAlone = index is null;
+            string errorLog = index is null ? context.ErrorLogPath
+                : $"{ElementLogs.PrefixOf(context, script.Name)}{index}{ElementLogs.Error}";
             PluginOutcome own = ProcessOutcome.Describe(
                 new ProcessResult(
                     code > SignalBase ? ProcessEnd.Signaled : ProcessEnd.Exited,
                     code > SignalBase ? code - SignalBase : code,
-                    isAlone ? Tail(context.OutputLogPath) : "",
-                    isAlone ? Tail(context.ErrorLogPath) : ""),
+                    index is null ? Tail(context.OutputLogPath) : "",
+                    Tail(errorLog)),
                 null);
             return status.Remedy.Length == 0
                 ? own : own with { Message = $"{own.Message}\n{MessageLayout.Hint}{status.Remedy}" };

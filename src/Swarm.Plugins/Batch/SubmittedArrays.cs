@@ -27,6 +27,7 @@ internal sealed class SubmittedArrays(
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly List<(JobScript Script, string Id)> _jobs = [];
     private readonly List<Task> _watches = [];
+    private readonly TaskCompletionSource _atLimit = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _longest;
 
     /// <summary>The arrays, in the order of their submission.</summary>
@@ -35,8 +36,12 @@ internal sealed class SubmittedArrays(
     /// <summary>Whether an element of them has not ended.</summary>
     internal bool HasQueued => _watches.Any(watch => !watch.IsCompleted);
 
-    /// <inheritdoc cref="ElementTally.Usage"/>
-    internal ProgramUsage Usage => _tally.Usage;
+    /// <summary>Whether so many elements have failed that the others must not run.</summary>
+    internal bool IsAtLimit => _atLimit.Task.IsCompleted;
+
+    /// <summary>What the attempt throws when it has canceled the arrays on request.</summary>
+    internal ProgramStoppedException Stopped() =>
+        new(_tally.Usage, cancellationToken) { Unfinished = journal.DescribeOpen(context.Spec) };
 
     /// <summary>Starts monitoring an array.</summary>
     internal void Add(JobScript script, string id)
@@ -45,11 +50,20 @@ internal sealed class SubmittedArrays(
         _watches.Add(FollowAsync(script, id));
     }
 
-    /// <summary>Waits for all arrays so far, and returns their combined outcome.</summary>
+    /// <summary>Waits for all arrays so far or for the limit on failures, and returns the combined outcome.</summary>
     internal async Task<PluginOutcome> WaitAsync()
     {
-        await Task.WhenAll(_watches);
-        return SuspensionLog.Deduct(_tally.Sum(context.Spec), context.Folder, _longest);
+        Task all = Task.WhenAll(_watches);
+        await await Task.WhenAny(_atLimit.Task, all);
+        if (IsAtLimit)
+        {
+            await _stop.CancelAsync();
+            await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        PluginOutcome sum = SuspensionLog.Deduct(_tally.Sum(context.Spec), context.Folder, _longest);
+        return IsAtLimit && _tally.Unfinished > 0
+            ? sum with { Message = $"{sum.Message}; StopAfterFailures canceled {_tally.Unfinished} others" } : sum;
     }
 
     /// <summary>Notes that the arrays were canceled, so that the rest of their output is collected.</summary>
@@ -78,6 +92,10 @@ internal sealed class SubmittedArrays(
                 {
                     _longest = ran > _longest ? ran : _longest;
                     _tally.Add(elements[place], outcome ?? lost);
+                    if (_tally.Failures >= context.MaxFailedElements && _tally.Unfinished > 0)
+                    {
+                        _atLimit.TrySetResult();
+                    }
                 }
             },
             _stop.Token);

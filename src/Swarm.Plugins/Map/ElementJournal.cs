@@ -148,6 +148,18 @@ internal sealed class ElementJournal : IDisposable
         _results[end.Index] = end;
     }
 
+    /// <summary>Names the elements that have not succeeded, as a clause to append; empty if there are none.</summary>
+    internal string DescribeOpen(ActivitySpec activity)
+    {
+        lock (_gate)
+        {
+            IReadOnlyList<int> open = Open;
+            string names = string.Join(", ", open.Take(MaxShown).Select(ElementTable.NamesOf(activity)));
+            string more = open.Count > MaxShown ? ", …" : "";
+            return open.Count == 0 ? "" : $"; {open.Count} of {_count} elements had not succeeded: {names}{more}";
+        }
+    }
+
     /// <summary>The outcome of the whole map.</summary>
     internal PluginOutcome GetOutcome(ActivitySpec activity)
     {

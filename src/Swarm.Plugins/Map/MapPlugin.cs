@@ -69,19 +69,25 @@ internal sealed class MapPlugin : IActivityPlugin
             MaxDegreeOfParallelism = AtOnceOf(context.Spec),
             CancellationToken = cancellationToken,
         };
+        (int failures, bool hasStopped) = (0, false);
+        IEnumerable<int> elements = MapResumeStore.Remaining(context, journal)
+            .TakeWhile(_ => !(hasStopped = Volatile.Read(ref failures) >= context.MaxFailedElements));
         try
         {
-            await Parallel.ForEachAsync(MapResumeStore.Remaining(context, journal), options, async (index, token) =>
+            await Parallel.ForEachAsync(elements, options, async (index, token) =>
             {
-                journal.Add(context.Arguments.Count == 0
-                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, Left, token));
+                ElementResult end = context.Arguments.Count == 0
+                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, Left, token);
+                journal.Add(end);
+                Interlocked.Add(ref failures, end.IsDone ? 0 : 1);
                 context.OnElementRecorded?.Invoke(index);
                 context.Progress.Report(journal.Progress);
             });
         }
         catch (TimeoutException)
         {
-            return ProcessOutcome.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
+            PluginOutcome late = ProcessOutcome.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
+            return late with { Message = late.Message + journal.DescribeOpen(context.Spec) };
         }
         finally
         {
@@ -89,7 +95,8 @@ internal sealed class MapPlugin : IActivityPlugin
             await Task.Yield();
         }
 
-        return _earlier.Close(context, journal.GetOutcome(context.Spec));
+        PluginOutcome outcome = _earlier.Close(context, journal.GetOutcome(context.Spec));
+        return hasStopped ? outcome with { Message = $"{outcome.Message}; StopAfterFailures ended it" } : outcome;
     }
 
     /// <summary>Validates an activity as a map.</summary>
@@ -152,7 +159,7 @@ internal sealed class MapPlugin : IActivityPlugin
             {
                 long micros = (long)(ran > TimeSpan.Zero ? ran : context.Time.GetElapsedTime(start)).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
-                string message = Printable.Of(ProcessOutcome.OneLine(outcome.Message), MaxMessage);
+                string message = Printable.Of(ProcessOutcome.OneLine(DetailOf(outcome)), MaxMessage);
                 return new ElementResult(index, attempt, code, micros, message)
                 {
                     IsOutOfMemory = outcome.Code == ErrorCode.OutOfMemory,
@@ -160,6 +167,15 @@ internal sealed class MapPlugin : IActivityPlugin
             }
         }
     }
+
+    // The journal has the exit code or the signal already.
+    private static string DetailOf(PluginOutcome outcome) => outcome switch
+    {
+        { Code: not (ErrorCode.ExitCode or ErrorCode.Signal) } or { Facts.Cause: not StatusCause.None }
+            or { Facts.Exception.Length: > 0 } => outcome.Message,
+        { Facts: { Location: [_, ..] place, Output: var output } } => $"{output} (in {place})".TrimStart(),
+        _ => outcome.Facts.Output,
+    };
 
     // As in shells, 127 means that the program could not start. An element that matched a failure pattern counts as 1.
     private static int CodeOf(ProcessResult result) => result.End switch

@@ -103,7 +103,7 @@ internal static partial class ProcessOutcome
             { End: ProcessEnd.Exited, ExitCode: 0 } => DescribeSuccess(result.ErrorTail),
             { End: ProcessEnd.OutOfMemory } => Failed(
                 ErrorCode.OutOfMemory,
-                "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",
+                "ran out of memory and was killed; request more with .Needs(memory: \"…\")",
                 StatusFacts.None,
                 result),
             { End: ProcessEnd.Exited, ExitCode: var code } => Failed(

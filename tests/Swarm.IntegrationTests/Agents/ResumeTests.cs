@@ -159,6 +159,41 @@ public sealed class ResumeTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_canceled_array_is_continued_once_its_elements_have_ended()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+
+        // The second element is slow to stop, and the other step fails once that element runs.
+        string line = $"echo {{index}} >> '{Journal}'; mkdir -p out; echo {{index}} > out/{{index}}; "
+            + $"[ {{index}} = 0 ] || [ -e '{Journal}.began' ] || {{ trap \"sleep 1; echo end >> '{Journal}'; exit\" "
+            + $"TERM; touch '{Journal}.began'; sleep 300 & wait; }}";
+        ActivitySpec sweep = Step("sweep", "", "out") with
+        {
+            Plugin = "map",
+            Arguments = ["sh", "-c", line],
+            Resources = new Resources(100),
+            Options = new Dictionary<string, string> { ["count"] = "2", ["continue"] = "yes" },
+        };
+        ActivitySpec other = new()
+        {
+            Name = "other",
+            Plugin = "shell",
+            Arguments = ["sh", "-c", $"until [ -e '{Journal}.began' ]; do sleep 0.05; done; exit 1"],
+            Resources = new Resources(100),
+        };
+        CampaignQueries stopped = await alpha.RunAsync(CampaignGraph.Create(
+            CampaignId.New(), "test", [sweep, other], [], new CampaignSettings { StopAfterFailures = 1 }));
+        Assert.Equal(ActivityState.Canceled, stopped.Activity(0).State);
+
+        CampaignQueries resumed = await alpha.RunAsync(Graph(stopped, [], sweep));
+
+        Assert.Equal(["0", "1", "end", "1"], File.ReadAllLines(Journal));
+        Assert.Equal("0\n", alpha.Read($"campaigns/{resumed.Graph.Id}/sweep/out/0"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_repeatable_result_with_a_warning_is_not_reused()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -38,7 +38,7 @@ public sealed class LimitTests : IAsyncLifetime
             Orders.Sh("greedy", Greedy) with { Resources = new Resources(1000, 100 * MebiByte) }));
 
         Assert.Equal(ErrorCode.OutOfMemory, failed.Code);
-        Assert.Contains("raise it with .Needs(memory:", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("request more with .Needs(memory:", failed.Message, StringComparison.Ordinal);
     }
 
     [RequiresTool("python3")]

@@ -235,9 +235,20 @@ public sealed class MapPluginTests : IAsyncLifetime
             Orders.Single(Spec("map", ["sh", "-c", line], null, ("count", "6"))));
 
         Assert.Equal(ErrorCode.ExitCode, failed.Code);
+        Assert.Equal("2 of 6 elements failed: 3 (exit code 5: no beam), 4 (signal 9)", failed.Message);
+    }
+
+    [Fact]
+    public async Task A_map_starts_no_more_elements_at_the_limit_on_failures()
+    {
+        ActivityOutcome.Failed failed = await _site.Fail(
+            Orders.Single(Spec("map", ["false"], null, ("count", "40"), ("at-once", "1"))) with
+            {
+                MaxFailedElements = 2,
+            });
+
         Assert.Equal(
-            "2 of 6 elements failed: 3 (exit code 5: exit code 5; stderr ends: no beam), "
-            + "4 (signal 9: ended by signal 9 (SIGKILL))",
+            "2 of 40 elements failed: 0 (exit code 1), 1 (exit code 1); 38 did not run; StopAfterFailures ended it",
             failed.Message);
     }
 

@@ -22,7 +22,7 @@ public static class MoveCommand
     internal static string[] ReasonsOfResume(
         LogEntry.CampaignSubmitted first, LogEntry.CampaignSubmitted second, int protocol)
     {
-        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
+        Capabilities offer = new([first.Graph.Activities[0].Plugin], [], [], new Resources(1000), 1000);
         Simulator simulator = new(1, new SimOptions
         {
             Scale = new SimScale(3, 3, 1, 1, 0),

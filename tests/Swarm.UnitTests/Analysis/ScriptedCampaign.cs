@@ -22,6 +22,11 @@ internal sealed class ScriptedCampaign
     /// <summary>The plugin of the activities that are added next.</summary>
     internal string Plugin { get; set; } = "shell";
 
+    /// <summary>The facts of the next results; null to read them from their messages.</summary>
+    internal StatusFacts? Facts { get; set; }
+
+    internal bool IsFromPegasus { get; init; }
+
     internal static long At(double seconds) => Start + (long)(seconds * Second);
 
     /// <summary>Adds an activity, whose kind is its name up to the first dash.</summary>
@@ -91,7 +96,8 @@ internal sealed class ScriptedCampaign
     }
 
     internal CampaignTrace Trace(ActivityState state = ActivityState.Failed) =>
-        new CampaignTrace(Id, "test", _activities).With([.. _changes, new TraceChange(At(Now), -1, state)]);
+        new CampaignTrace(Id, "test", _activities) { IsFromPegasus = IsFromPegasus }
+            .With([.. _changes, new TraceChange(At(Now), -1, state)]);
 
     internal IReadOnlyList<Finding> Findings(
         ActivityState state = ActivityState.Failed, AnalysisContext? context = null) =>
@@ -106,6 +112,7 @@ internal sealed class ScriptedCampaign
         {
             Code = code,
             Message = message,
+            Facts = Facts,
             Figures = new RunFigures(RunMicros: (long)(seconds * Second)) { Usage = usage ?? ProgramUsage.None },
             OutputBytes = outputBytes,
         });

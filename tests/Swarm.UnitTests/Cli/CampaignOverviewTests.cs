@@ -18,6 +18,24 @@ public sealed class CampaignOverviewTests
     private static readonly DateTimeOffset s_start = DateTimeOffset.UnixEpoch.AddDays(1);
 
     [Fact]
+    public async Task A_summary_says_why_activities_were_canceled()
+    {
+        const string Why = "the campaign has stopped after 1 failure";
+        await using FakeControl agent = await FakeControl.StartAsync();
+        agent.Campaign = new V1.ShowCampaignReply
+        {
+            Summary = new() { Id = "c1", State = V1.ActivityState.Canceled, Activities = 1, Canceled = 1 },
+            Activities = { Activity(0, "plot", Why) },
+        };
+        agent.Campaign.Activities[0].State = V1.ActivityState.Canceled;
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        await line.RunAsync("campaign", "show", "c1");
+
+        Assert.Matches($@"canceled\W+{Why}", line.Output);
+    }
+
+    [Fact]
     public async Task A_long_campaign_ends_with_groups_each_failure_once_and_the_fetch_command()
     {
         await using FakeControl agent = await FakeControl.StartAsync();

@@ -27,6 +27,10 @@ public sealed class ResumeTests
         [.. typeof(ActivitySpec).GetProperties().Select(property => property.Name)];
 
     [Fact]
+    public void A_batch_job_is_reused_although_its_request_has_changed() =>
+        Assert.True(Swarm.Simulation.Losses.EditCommand.IgnoresOnlyRequests());
+
+    [Fact]
     public void An_unchanged_activity_is_checked_at_its_holder_without_bids_or_cores()
     {
         CampaignRecord first = Submit(null, Step("one"), Step("two", "one"));

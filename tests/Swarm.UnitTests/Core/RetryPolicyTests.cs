@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Executors;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -54,6 +55,75 @@ public sealed class RetryPolicyTests
         Fail(campaign, ErrorCode.TimedOut);
 
         Assert.Equal("1.16:00:00", AttemptLimits.ForJob(OrderOf(campaign)).Options["walltime"]);
+    }
+
+    [Theory]
+    [InlineData("0:01:00", "0.00:09:00")]
+    [InlineData("48:00:00", "18.00:00:00")]
+    [InlineData("1-00:00:00", "9.00:00:00")]
+    public void A_walltime_grows_without_a_time_limit_and_survives_a_snapshot(string walltime, string raised)
+    {
+        CampaignRecord campaign = Submit(s_step with
+        {
+            Plugin = "slurm",
+            TimeLimit = null,
+            Options = new Dictionary<string, string> { ["walltime"] = walltime },
+            RetryPolicy = new RetryPolicy(TimePercent: 300),
+        });
+
+        Assert.Contains("retrying with a walltime of", Fail(campaign, ErrorCode.TimedOut));
+        Fail(campaign, ErrorCode.TimedOut);
+
+        ActivitySpec next = AttemptLimits.ForJob(OrderOf(CampaignRecord.Load(campaign.Save())));
+        Assert.Equal((raised, null), (next.Options["walltime"], next.TimeLimit));
+    }
+
+    [Fact]
+    public void Failed_elements_stop_an_array_only_when_no_retry_is_left()
+    {
+        CampaignGraph graph = CampaignGraph.Create(
+            CampaignId.New(), "c", [s_step with { Retries = 1 }], [], new CampaignSettings { StopAfterFailures = 3 });
+        _log.Read("a", new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
+        CampaignRecord campaign = _log.State.Ledger.Find(graph.Id)!;
+        Assert.Null(OrderOf(campaign).MaxFailedElements);
+
+        Fail(campaign, ErrorCode.ExitCode);
+
+        Assert.Equal(3, OrderOf(campaign).MaxFailedElements);
+    }
+
+    [Theory]
+    [InlineData("slurm", "walltime", true)]
+    [InlineData("slurm", "at-once", true)]
+    [InlineData("lsf", "partition", true)]
+    [InlineData("map", "tries", true)]
+    [InlineData("slurm", "flags", false)]
+    [InlineData("slurm", "tasks-per-node", false)]
+    [InlineData("own", "account", false)]
+    public void A_resume_keeps_elements_if_an_option_is_only_a_request(string plugin, string option, bool keeps)
+    {
+        ActivitySpec With(string value) => s_step with
+        {
+            Plugin = plugin,
+            Retries = 0,
+            Options = new Dictionary<string, string> { ["count"] = "3", [option] = value },
+        };
+        CampaignRecord first = Submit(With("1"));
+        Fail(first, ErrorCode.TimedOut);
+
+        Assert.Equal(keeps, _log.State.Ledger.Finder.FindElements(Submit(With("2"), first.Graph.Id), 0) is not null);
+    }
+
+    [Fact]
+    public void A_checkpoint_that_an_attempt_has_only_restored_does_not_count_as_saved()
+    {
+        RunOrder order = OrderOf(Submit(s_step)) with { Checkpoint = Checkpoint(1) };
+
+        Assert.Equal(
+            (false, "its checkpoint has not advanced since this attempt began"),
+            Checkpointer.Describe(order, Checkpoint(1), wasSkipped: false));
+        Assert.True(Checkpointer.Describe(order, Checkpoint(1), wasSkipped: true).IsSaved);
+        Assert.True(Checkpointer.Describe(order, Checkpoint(2), wasSkipped: false).IsSaved);
     }
 
     [Fact]

@@ -113,6 +113,8 @@ internal static class Unplaceable
                         ? "; 'swarm worker set' changes a group's size, wall time and terms" : "")
             : spec.Plugin is "shell" or "transfer"
                 ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it"
+                    + (spec.Plugin == "shell" && placed.SelectMany(one => one.Capabilities.Plugins)
+                        .FirstOrDefault(BatchSystems.Include) is { } batch ? RemedyOnCluster(batch) : "")
                 : PegasusTerms.RemedyForPlugin(graph, spec);
 
         static bool HasAllocations(Member one) =>
@@ -124,6 +126,10 @@ internal static class Unplaceable
                 || (spec.Resources.FitsIn(own.Resources)
                     && !(own.Workers is { IsExclusive: true } && WorkerShape.IsProgram(spec))));
     }
+
+    private static string RemedyOnCluster(string plugin) =>
+        $". On a login node, instead make the step a batch job with .By(\"{plugin}\"), or let workers run it: add "
+        + "'shell', set 'workers.only: true' and run 'swarm worker add'";
 
     // Detects an input at an agent, tag or site that does not exist, which could never be staged.
     private static string? FindUnreachableInput(ActivitySpec spec, CoreQueries queries)

@@ -473,6 +473,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         await _detached.WhenSettled(order.Activity);
         await _earlier.WhenEndedAsync(order.Activity);
+        if (order.Resumed is var (resumed, last))
+        {
+            // The elements of a canceled array write to its workspace until they have been stopped.
+            await _earlier.WhenEndedAsync(resumed);
+            await (_runs.GetValueOrDefault((resumed, last))?.Settled.Task.WaitAsync(state.Token) ?? Task.CompletedTask);
+        }
+
         state.Token.ThrowIfCancellationRequested();
         DetachedJobs.Job? job = order.Reuse is null ? _detached.Take(order.Activity) : null;
         state.Scope.Handover.Inherited = record?.End is null ? job : null;

@@ -118,7 +118,19 @@ internal sealed class Checkpointer(
         }
 
         return problem is null
-            ? (true, "its checkpoint was saved") : (false, $"no checkpoint was saved at its end: {problem}");
+            ? Describe(order, Latest!, _wasSkipped) : (false, $"no checkpoint was saved at its end: {problem}");
+    }
+
+    /// <summary>Whether the checkpoint at an attempt's end is a new one, and a clause that says so.</summary>
+    internal static (bool IsSaved, string Text) Describe(RunOrder order, SavedCheckpoint last, bool wasSkipped)
+    {
+        if (!wasSkipped && order.Checkpoint is { } first && first.Inputs == last.Inputs
+            && first.Files.Digest == last.Files.Digest)
+        {
+            return (false, "its checkpoint has not advanced since this attempt began");
+        }
+
+        return (true, "its checkpoint was saved");
     }
 
     private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Plugins;
@@ -8,11 +7,7 @@ namespace Swarm.Agent.Execution.Executors;
 /// <summary>Presents the limits of an attempt, which a retry may have raised, to plugins and in messages.</summary>
 internal static class AttemptLimits
 {
-    private const string WalltimeOption = "walltime";
-    private const string DaysFormat = @"d\.hh\:mm\:ss";
     private const double Mebibyte = 1 << 20;
-
-    private static readonly string[] s_formats = [@"h\:mm\:ss", DaysFormat];
 
     /// <summary>The activity of a batch job: an explicit walltime grows by the same factor as the time limit.</summary>
     internal static ActivitySpec ForJob(RunOrder order)
@@ -20,19 +15,13 @@ internal static class AttemptLimits
         ActivitySpec spec = order.Spec;
         if (spec.TimeLimit is not { } limit
             || order.Graph.Activities[order.Activity.Index].TimeLimit is not { } declared
-            || limit <= declared || WalltimeOf(spec) is not { } walltime)
+            || limit <= declared || BatchSystems.WalltimeOf(spec) is not { } walltime)
         {
             return spec;
         }
 
-        double seconds = Math.Min(Math.Ceiling(walltime.TotalSeconds * (limit / declared)), int.MaxValue);
-        return spec with
-        {
-            Options = new Dictionary<string, string>(spec.Options, StringComparer.Ordinal)
-            {
-                [WalltimeOption] = TimeSpan.FromSeconds(seconds).ToString(DaysFormat, CultureInfo.InvariantCulture),
-            },
-        };
+        double seconds = Math.Min(walltime.TotalSeconds * (limit / declared), int.MaxValue);
+        return BatchSystems.WithWalltime(spec, TimeSpan.FromSeconds(seconds));
     }
 
     /// <summary>The message of a failure, with the limit that the attempt ran out of and its peak.</summary>
@@ -51,7 +40,8 @@ internal static class AttemptLimits
                 facts.Add($"peak {usage.PeakMemoryBytes / Mebibyte:0.#} MiB");
             }
         }
-        else if (outcome.Facts.Cause == StatusCause.WallTimeEnded && (WalltimeOf(spec) ?? spec.TimeLimit) is { } limit)
+        else if (outcome.Facts.Cause == StatusCause.WallTimeEnded
+            && (BatchSystems.WalltimeOf(spec) ?? spec.TimeLimit) is { } limit)
         {
             facts.Add($"limit {limit.TotalSeconds} s");
         }
@@ -59,8 +49,4 @@ internal static class AttemptLimits
         return facts.Count == 0 ? outcome.Message : FailureMessage.AfterCause(
             outcome.Message, $" ({string.Join(", ", facts.Select(FormattableString.Invariant))})");
     }
-
-    private static TimeSpan? WalltimeOf(ActivitySpec spec) => TimeSpan.TryParseExact(
-        spec.Options.GetValueOrDefault(WalltimeOption), s_formats, CultureInfo.InvariantCulture, out TimeSpan time)
-        ? time : null;
 }

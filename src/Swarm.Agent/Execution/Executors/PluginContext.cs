@@ -46,6 +46,7 @@ internal static class PluginContext
             DelegatedKey = order is { Spec.Delegated.Activity: var origin, Owner.Site: not null }
                 ? $"@{Digest.Of(Encoding.UTF8.GetBytes($"{order.Owner.Name} {origin}")).ToString()[^32..]}" : null,
             Resumed = attempt.ResumedWorkspace is { } resumed ? (resumed.Order.Activity, resumed.Root) : null,
+            MaxFailedElements = order.MaxFailedElements ?? int.MaxValue,
             Processes = keys,
             IsAdopted = order.IsAdopted && attempt.Handover.Inherited is null,
             Elapsed = attempt.Elapsed,

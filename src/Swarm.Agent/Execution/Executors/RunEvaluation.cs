@@ -27,10 +27,13 @@ internal static class RunEvaluation
             text => refused.HintFor(text) ?? (programs.IsSandboxed ? FindHiddenPath(attempt, staged, text) : null));
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
         long suspendedMicros = (long)(progress.Suspended ?? programs.Suspended).TotalMicroseconds;
+
+        // A job that has failed in its queue has not run.
+        long elapsedMicros = progress.IsWaiting && !outcome.IsDone ? 0 : attempt.Meter.MicrosSince(progress.Since);
         attempt.Meter.SetRun(
             outcome.Ran is var (start, end)
                 ? Math.Max(1, (long)(end - start).TotalMicroseconds)
-                : Math.Max(0, attempt.Meter.MicrosSince(progress.Since) - suspendedMicros - unnoticedMicros),
+                : Math.Max(0, elapsedMicros - suspendedMicros - unnoticedMicros),
             programs.Usage.Plus(outcome.Usage),
             outcome.Ran is { } ran
                 ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : unnoticedMicros);

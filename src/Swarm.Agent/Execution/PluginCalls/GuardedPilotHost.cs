@@ -14,6 +14,9 @@ internal sealed class GuardedPilotHost(IActivityPlugin plugin, IPilotHost host) 
     public IReadOnlyList<string> CheckPilot(PilotOrder order) => Invoke<string[]>(() => [.. host.CheckPilot(order)]);
 
     /// <inheritdoc/>
+    void IPilotHost.SetBlocking(string group, bool isBlocking) => host.SetBlocking(group, isBlocking);
+
+    /// <inheritdoc/>
     public async ValueTask<string> SubmitPilotAsync(
         PilotOrder order, Action<string> onWaiting, CancellationToken cancellationToken)
     {

@@ -59,16 +59,17 @@ internal static class PluginCall
             return outcome is { Ran: var (start, end) } && end - start > limit
                 ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException stop) when (!cancellationToken.IsCancellationRequested)
         {
-            return TimedOut();
+            return TimedOut((stop as ProgramStoppedException)?.Unfinished);
         }
         finally
         {
             progress.WhenStarted(null);
         }
 
-        PluginOutcome TimedOut() => new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s");
+        PluginOutcome TimedOut(string? unfinished = null) =>
+            new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s{unfinished}");
 
         async ValueTask<PluginOutcome?> RunAsync(CancellationToken token) => handle is null
             ? await plugin.ExecuteAsync(context, token) : await plugin.AttachAsync(context, handle, token);

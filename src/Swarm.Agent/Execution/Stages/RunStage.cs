@@ -60,6 +60,12 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         CheckpointFiles files = attempt.CheckpointFilesIn(attempt.Workspace, attempt.Watch);
         (bool isSaved, string text) = await attempt.Checkpointer.SaveLastAsync(files, outcome, isStopping);
         string note = $"; {text}";
+        if (isSaved && attempt.Spec.Retries == 0 && outcome is ActivityOutcome.Failed { Code: var code }
+            && !code.IsInfrastructure())
+        {
+            note += PegasusTerms.For(attempt.Order.Graph, ", and with .Retry(n) it would continue from there");
+        }
+
         outcome = outcome with { Facts = outcome.Facts with { HasSavedCheckpoint = isSaved } };
         return outcome switch
         {

@@ -102,6 +102,8 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
         }
     }
 
+    public void SetKeepsIdle(bool keepsIdle) => host.SetBlocking(group.Name, keepsIdle && HasBlockedJobs);
+
     public async Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<PilotJob>? jobs = await host.PilotsAsync("", cancellationToken);

@@ -9,6 +9,11 @@ internal interface IAllocator
     /// <summary>Whether the last listing had another job of the user that waits for what an allocation holds.</summary>
     bool HasBlockedJobs => false;
 
+    /// <summary>Notes whether the group keeps an idle allocation, so that a blocked job can name it.</summary>
+    void SetKeepsIdle(bool keepsIdle)
+    {
+    }
+
     /// <summary>Asks for an allocation.</summary>
     /// <param name="tokenFile">Its token. The allocation's other files differ only in their extension.</param>
     /// <param name="excluded">The nodes that it should not get, by the batch system's names.</param>

@@ -203,12 +203,17 @@ internal sealed class WorkerGroup(
             {
                 await RetireAsync(one, "its work no longer exists");
             }
-            else if (allocator.HasBlockedJobs && one.Stage == PilotStage.Working
-                && WorkersOf(one).All(worker => worker.IsIdleFor(s_unneededGrace)))
+            else if (allocator.HasBlockedJobs && IsIdle(one))
             {
                 await RetireAsync(one, "it was idle while other jobs waited");
             }
         }
+
+        allocator.SetKeepsIdle(
+            Allocations.Any(one => one.Use.IsPermanent && !one.Ending.IsCancellationRequested && IsIdle(one)));
+
+        bool IsIdle(Allocation one) =>
+            one.Stage == PilotStage.Working && WorkersOf(one).All(worker => worker.IsIdleFor(s_unneededGrace));
     }
 
     private IEnumerable<WorkerSession> WorkersOf(Allocation one) =>

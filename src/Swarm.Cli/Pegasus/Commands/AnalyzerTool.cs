@@ -66,8 +66,14 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
         CampaignAnalysis analysis = CampaignAnalyzer.Analyze(trace, facts with { AgentFlag = agent.AgentFlag });
         _findings =
             new AnalysisOutput(trace, analysis with { Findings = [.. analysis.Findings.Select(WithoutReruns)] });
-        _failed.AddRange(trace.Activities.Where(one => one.State == ActivityState.Failed).Select(
-            one => new FailedJob(one.Name, "JOB_FAILURE", one.Latest?.Agent ?? "-", one.Message)));
+        foreach (TracedActivity one in trace.Activities.Where(one => one.State == ActivityState.Failed))
+        {
+            // Hooks and the activities that Swarm adds have no site of their own.
+            string site = (await client.ShowActivityAsync(trace.Id, $"@{one.Index}", cancellationToken))
+                .Variables.GetValueOrDefault(PegasusTerms.SiteVariable, "local");
+            _failed.Add(new FailedJob(one.Name, "JOB_FAILURE", site, one.Message));
+        }
+
         return ExitCode.Done;
     }
 

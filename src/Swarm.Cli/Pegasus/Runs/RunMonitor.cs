@@ -88,7 +88,9 @@ internal sealed class RunMonitor(SubmitFolder folder, CommandContext context)
             ActivityState.Completed =>
                 ended.Succeeded([.. _latest.Values.Where(change => change.State == ActivityState.Failed)]),
             ActivityState.Canceled => ended with { Phase = RunPhase.Failure, Problem = "The workflow was removed." },
-            _ => ended with { Phase = RunPhase.Failure },
+
+            // The outputs of the jobs that succeeded have been saved.
+            _ => ended with { Phase = RunPhase.Failure, Jobs = ended.Jobs.WithOutputsSaved() },
         };
     }
 
@@ -114,7 +116,8 @@ internal sealed class RunMonitor(SubmitFolder folder, CommandContext context)
             [.. all[ActivityState.Running], .. all[ActivityState.StagingIn], .. all[ActivityState.Assigned]];
         JobCounts jobs = new(
             Math.Max(_state.Jobs.Total, _latest.Count + 1), all[ActivityState.Queued].Count(), active.Length,
-            all[ActivityState.Completed].Count(), all[ActivityState.Failed].Count());
+            _latest.Values.Count(change => JobCounts.IsDone(change.State, change.Code)),
+            all[ActivityState.Failed].Count());
         RunState.RunningJob[] running =
             [.. active.Take(MaxListed).Select(one => new RunState.RunningJob(one.Activity!, one.Agent, one.Time))];
         if (jobs == _state.Jobs && running.SequenceEqual(_state.Running))

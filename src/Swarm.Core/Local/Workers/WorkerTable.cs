@@ -216,7 +216,7 @@ internal sealed class WorkerTable(
                 };
         }
         else if (outcome is ActivityOutcome.Failed last && node is { Shape: { LifetimeMicros: > 0, IsShared: true } }
-            && Bad.IsOnlySuspect(node, campaign, index))
+            && last.Facts.MayBeOfNode(last.Code) && Bad.IsOnlySuspect(node, campaign, index))
         {
             // Another node would cost a wait in the queue, which a mistake in the script does not deserve.
             outcome = last with

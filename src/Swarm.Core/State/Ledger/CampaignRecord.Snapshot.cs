@@ -36,7 +36,7 @@ internal sealed partial class CampaignRecord
         to.AddSorted(_failedAt, (index, agents) => to.Add(index).AddEach(agents, agent => to.Add(agent)))
             .AddSorted(_notes, (index, note) => to.Add(index).Add(note.Text))
             .AddSorted(_raised ?? [], (index, spec) => to
-                .Add(index).Add(spec.Resources).Add(spec.TimeLimit?.Ticks ?? -1));
+                .Add(index).Add(spec.Resources).Add(spec.TimeLimit?.Ticks ?? -1 - RaisedWalltimeTicks(index)));
         Checkpoints.Save(to);
         Reuse.Save(to);
         to.AddSorted(Gates, (index, gate) => to.Add(index).Add(gate.Change).Add((int)gate.Event));
@@ -86,10 +86,12 @@ internal sealed partial class CampaignRecord
         from.Each(() =>
         {
             int index = from.Int32();
-            Raise(index, Graph.Activities[index] with
+            ActivitySpec spec = Graph.Activities[index] with { Resources = from.Resources() };
+            Raise(index, from.Int64() switch
             {
-                Resources = from.Resources(),
-                TimeLimit = from.Int64() is >= 0 and var ticks ? TimeSpan.FromTicks(ticks) : null,
+                -1 => spec with { TimeLimit = null },
+                < -1 and var ticks => BatchSystems.WithWalltime(spec, TimeSpan.FromTicks(-1 - ticks)),
+                var ticks => spec with { TimeLimit = TimeSpan.FromTicks(ticks) },
             });
         });
         Checkpoints.Load(from);
@@ -114,4 +116,9 @@ internal sealed partial class CampaignRecord
 
         Program = from.IsAtEnd ? null : ProgramRecord.Load(from, Activities.Length);
     }
+
+    // Only an activity without a time limit has one, so an image stores it in that place, below -1.
+    private long RaisedWalltimeTicks(int index) =>
+        BatchSystems.WalltimeOf(Spec(index)) is { } time && time != BatchSystems.WalltimeOf(Graph.Activities[index])
+            ? time.Ticks : 0;
 }

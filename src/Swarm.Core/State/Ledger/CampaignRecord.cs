@@ -273,6 +273,8 @@ internal sealed partial class CampaignRecord
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
             Reuse = Reuse.CheckOf(index)?.Candidate,
             Checkpoint = Checkpoints.Of(index),
+            MaxFailedElements = Graph.Settings.StopAfterFailures is > 0 and int limit
+                && Activities[index].Tries >= spec.Retries && spec.Hook is null ? limit : null,
             EarlierOutputs = attempt == Attempt.First ? null : Graph.Children(index).ToArray()
                 .Where(reader => !MissingInputs.IsMissing(this, reader, index))
                 .Select(reader => Reuse.ReplacedInput(reader, index)).FirstOrDefault(read => read is not null),

@@ -27,11 +27,12 @@ internal sealed class Fingerprint
     /// <param name="campaign">Its campaign.</param>
     /// <param name="index">Its index.</param>
     /// <param name="protocol">The active protocol version.</param>
-    /// <param name="ignoresUserPaths">Whether it stays the same if the user's files move.</param>
-    internal Fingerprint(CampaignRecord campaign, int index, int protocol, bool ignoresUserPaths = false)
+    /// <param name="isForResume">Whether it stays the same if the user's files move or a request changes.</param>
+    internal Fingerprint(CampaignRecord campaign, int index, int protocol, bool isForResume = false)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
-        spec = ignoresUserPaths ? WithoutUserPaths(spec) : spec;
+        spec = isForResume ? WithoutUserPaths(spec) : spec;
+        spec = isForResume && protocol >= ProtocolVersion.RequestOptions ? WithoutRequests(spec) : spec;
         _call = protocol >= ProtocolVersion.CallKeys ? CallKey.Of(spec) : null;
         if (_call is not null)
         {
@@ -108,6 +109,19 @@ internal sealed class Fingerprint
         string LabelOf(string name) => name == Code ? NameChangedCode(earlier)
             : _labels.GetValueOrDefault(name) ?? earlier._labels.GetValueOrDefault(name, name);
     }
+
+    private static ActivitySpec WithoutRequests(ActivitySpec spec) =>
+        spec.Options.Keys.Any(option => IsRequest(spec.Plugin, option))
+            ? spec with { Options = spec.Options.Where(one => !IsRequest(spec.Plugin, one.Key)).ToDictionary() } : spec;
+
+    // The options that decide only when and where programs run. Those that set the number of ranks are not among them.
+    private static bool IsRequest(string plugin, string option) => option switch
+    {
+        "at-once" or "tries" when plugin == "map" => true,
+        "at-once" or "walltime" or "partition" or "queue" or "account" or "qos" or "reservation" or "constraint"
+            or "licenses" or "exclusive" => BatchSystems.Include(plugin),
+        _ => false,
+    };
 
     // The reuse check compares the content of a file that is read in place.
     private static bool IsUserFile(ActivityInput input, ActivitySpec spec) => input.Ref is DataRef.Relative bundled

@@ -44,6 +44,14 @@ internal static class RetryEscalation
             campaign.Raise(index, WithTime(granted));
             limit = Describe($"a time limit of {TimeSpan.FromTicks(granted).TotalSeconds:0.###} s", granted < wanted);
         }
+        else if (code == ErrorCode.TimedOut && protocol >= ProtocolVersion.RaisedWalltimes
+            && BatchSystems.RaisesOnlyWalltime(spec) && BatchSystems.WalltimeOf(spec) is { } walltime)
+        {
+            ActivitySpec raised = BatchSystems.WithWalltime(
+                spec, TimeSpan.FromTicks(Scale(walltime.Ticks, policy.TimePercent, s_maxTicks)));
+            campaign.Raise(index, raised);
+            limit = Describe($"a walltime of {BatchSystems.WalltimeOf(raised)?.TotalSeconds} s", isCapped: false);
+        }
 
         ref ActivityRecord record = ref campaign.Activities[index];
         long first = policy.Delay.Ticks / TimeSpan.TicksPerMillisecond;

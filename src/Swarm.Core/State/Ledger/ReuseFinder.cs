@@ -88,7 +88,7 @@ internal sealed class ReuseFinder(
         return check;
     }
 
-    /// <summary>The same task array where it last ran among the resumed campaigns, if it failed there.</summary>
+    /// <summary>The same task array where it last ran among the resumed campaigns, unless it completed.</summary>
     /// <remarks>It guides only one agent's own work, so it is no replicated rule.</remarks>
     internal (CampaignRecord Campaign, int Index)? FindFailedArray(CampaignRecord campaign, int index)
     {
@@ -106,12 +106,12 @@ internal sealed class ReuseFinder(
                 continue;
             }
 
-            // The elements of a canceled array may still be writing.
+            // The elements of a canceled array may still be writing. Its agent waits for them.
             ActivityRecord record = earlier.Activities[old];
             if (record.State is not (ActivityState.Skipped or ActivityState.Canceled) || record.Holder != default
                 || earlier.Graph.Activities[old].IsForced)
             {
-                return record.State == ActivityState.Failed ? (earlier, old) : null;
+                return record.State is ActivityState.Failed or ActivityState.Canceled ? (earlier, old) : null;
             }
         }
 
@@ -121,8 +121,8 @@ internal sealed class ReuseFinder(
     /// <summary>The last attempt of that array, if nothing has changed that its elements depend on.</summary>
     internal ResumedAttempt? FindElements(CampaignRecord campaign, int index) =>
         FindFailedArray(campaign, index) is var (earlier, old)
-        && new Fingerprint(campaign, index, protocol(), ignoresUserPaths: true)
-            .Matches(new Fingerprint(earlier, old, protocol(), ignoresUserPaths: true))
+        && new Fingerprint(campaign, index, protocol(), isForResume: true)
+            .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true))
         && CheckOrderingDependencies(campaign, campaign.Graph.Activities[index], earlier) is null
             ? new ResumedAttempt(new ActivityId(earlier.Graph.Id, old), earlier.Activities[old].Attempt) : null;
 

@@ -4,10 +4,12 @@ namespace Swarm.Formats.Pegasus.Definitions;
 internal static class OlderCatalogs
 {
     internal const string ConvertSites =
-        "convert it with Pegasus' own 'pegasus-sc-converter -i sites.xml -o sites.yml'";
+        "convert it with 'pegasus-sc-converter -i sites.xml -o sites.yml'" + Origin;
 
     internal const string ConvertTransformations =
-        "convert it with Pegasus' own 'pegasus-tc-converter -i tc.txt -I Text -O YAML -o transformations.yml'";
+        "convert it with 'pegasus-tc-converter -i tc.txt -I Text -O YAML -o transformations.yml'" + Origin;
+
+    private const string Origin = ", which comes with Pegasus itself and not with Swarm";
 
     /// <summary>The default file of each kind of catalog in the older format, and the remedy for it.</summary>
     internal static IReadOnlyList<(string Kind, string File, string Remedy)> Defaults { get; } =

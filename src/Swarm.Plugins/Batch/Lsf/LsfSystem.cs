@@ -35,6 +35,9 @@ internal sealed partial class LsfSystem : IBatchSystem
     public string ElementIndex => "$((LSB_JOBINDEX - 1))";
 
     /// <inheritdoc/>
+    public int FirstIndex => 1;
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> Validate(JobRequirements needs) => BatchFlags.Unknown(
         Title, ("qos", needs.Qos), ("licenses", needs.Licenses));
 

@@ -32,6 +32,8 @@ public sealed class PegasusMessageTests : IDisposable
     [InlineData(
         "ask for less in .Needs(…), or override it in a profile (--profile)", "ask for less in resource profiles")]
     [InlineData("use .With(\"flags\", \"--exclude=n1\")", "use pegasus.glite.arguments=\"--exclude=n1\"")]
+    [InlineData("a batch job with .By(\"slurm\")", "a batch job with the property swarm.plugin.SITE=slurm")]
+    [InlineData("'/x' does not exist; .Reads(...) it, or write a path", "'/x' does not exist; write a path")]
     [InlineData("Bring it back; .WaitsUpTo(…) allows a longer wait", "Bring it back")]
     [InlineData("at Tool.Reads(file) in .Main()", "at Tool.Reads(file) in .Main()")]
     public void Advice_is_in_the_terms_of_Pegasus(string advice, string expected) =>

@@ -256,6 +256,61 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         Assert.Equal([1000], journal.Open);
     }
 
+    [Fact]
+    public async Task An_element_has_its_own_error_output_and_can_be_killed_for_memory()
+    {
+        (_slurm.Killed, _slurm.State) = (2, "COMPLETED");
+        Directory.CreateDirectory(Path.Combine(_folder, "job0", "began0"));
+        Directory.CreateDirectory(Path.Combine(_folder, "job0", "began1"));
+        Directory.CreateDirectory(Path.Combine(_folder, "element-logs"));
+        await File.WriteAllTextAsync(Path.Combine(_folder, "element-logs", "job0-0.err"), "oops\n");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "job0", "words1"), "error: Exceeded job memory limit\n");
+
+        PluginOutcome outcome = await ExecuteAsync(Elements(3));
+
+        Assert.Equal(ErrorCode.OutOfMemory, outcome.Code);
+        Assert.StartsWith(
+            "2 of 3 elements failed: 0 (ended by signal 9 (SIGKILL); stderr ends: oops), 1 (job 1_1 of Slurm exceeded",
+            outcome.Message);
+    }
+
+    [Theory]
+    [InlineData(40, "")]
+    [InlineData(1001, "50")]
+    public async Task An_array_is_canceled_at_the_limit_on_failures(int count, string atOnce)
+    {
+        _slurm.Killed = 2;
+        Directory.CreateDirectory(Path.Combine(_folder, "job0", "began0"));
+        Directory.CreateDirectory(Path.Combine(_folder, "job0", "began1"));
+        ActivityContext context = ContextOf(Elements(count, atOnce), maxFailed: 2);
+
+        PluginOutcome outcome = await _plugin.ExecuteAsync(context, default).AsTask().WaitAsync(s_timeout);
+
+        Assert.EndsWith($"; StopAfterFailures canceled {count - 2} others", outcome.Message);
+        Assert.Equal(["sbatch", "scancel 1"], _slurm.Calls.Distinct());
+        Assert.Equal("", _handle);
+    }
+
+    [Fact]
+    public async Task A_queued_array_names_idle_workers_and_when_stopped_its_unfinished_elements()
+    {
+        using CancellationTokenSource stop = new();
+        _slurm.Reason = "Resources";
+        ((IPilotHost)_plugin).SetBlocking("cpu", true);
+        Task<PluginOutcome> run = ExecuteAsync(Elements(2), ct: stop.Token);
+        while (!run.IsCompleted && !_progress.Any(line => line.StartsWith("queued", StringComparison.Ordinal)))
+        {
+            await Task.Yield();
+        }
+
+        await stop.CancelAsync();
+
+        Assert.Contains("queued as job 1 of Slurm: Resources, while the group 'cpu' keeps idle workers", _progress);
+        Assert.Equal(
+            "; 2 of 2 elements had not succeeded: 0, 1",
+            (await Assert.ThrowsAsync<ProgramStoppedException>(() => run)).Unfinished);
+    }
+
     private static ActivitySpec Elements(int count, string atOnce = "") =>
         s_job with { Options = new Dictionary<string, string> { ["elements"] = $"{count}", ["at-once"] = atOnce } };
 
@@ -286,8 +341,9 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         _plugin.ExecuteAsync(ContextOf(spec, attempt, index), ct).AsTask()
             .WaitAsync(s_timeout, CancellationToken.None);
 
-    private ActivityContext ContextOf(ActivitySpec spec, int attempt = 1, int index = 0) => new()
+    private ActivityContext ContextOf(ActivitySpec spec, int attempt = 1, int index = 0, int maxFailed = 9) => new()
     {
+        MaxFailedElements = maxFailed,
         Id = new ActivityId(_id.Campaign, index),
         Attempt = new Attempt(attempt),
         Spec = spec,

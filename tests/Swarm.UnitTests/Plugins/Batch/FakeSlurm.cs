@@ -34,6 +34,12 @@ internal sealed class FakeSlurm : IProcessRunner
         }
     }
 
+    /// <summary>How many elements at the start of each array are listed as killed.</summary>
+    internal int Killed { get; set; }
+
+    /// <summary>The reason with which jobs are listed.</summary>
+    internal string Reason { get; set; } = "None";
+
     /// <summary>Whether sbatch omits the job id.</summary>
     internal bool IsQuiet { get; set; }
 
@@ -126,7 +132,7 @@ internal sealed class FakeSlurm : IProcessRunner
             return Failed("slurm_load_jobs error: Unable to contact slurm controller");
         }
 
-        File.WriteAllLines(path, _jobs.SelectMany(job => job.Value.Lines(job.Key)));
+        File.WriteAllLines(path, _jobs.SelectMany(job => job.Value.Lines(job.Key, Reason, Killed)));
         WhileListing();
         return Succeeded("");
     }
@@ -140,8 +146,9 @@ internal sealed class FakeSlurm : IProcessRunner
 
     private sealed record Job(string Name, string State, int Elements)
     {
-        internal IEnumerable<string> Lines(int id) => Elements == 0
-            ? [$"{id}|{State}|None|0|v1|p|{Name};"]
-            : Enumerable.Range(0, Elements).Select(place => $"{id}_{place}|{State}|None|0|v1|p|{Name};");
+        internal IEnumerable<string> Lines(int id, string reason, int killed) => Elements == 0
+            ? [$"{id}|{State}|{reason}|0|v1|p|{Name};"]
+            : Enumerable.Range(0, Elements).Select(
+                place => $"{id}_{place}|{(place < killed ? "FAILED|None|9" : $"{State}|{reason}|0")}|v1|p|{Name};");
     }
 }
