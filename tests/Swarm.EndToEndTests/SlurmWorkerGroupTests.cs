@@ -289,6 +289,21 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_group_whose_minimum_blocks_a_batch_job_is_named_with_the_remedy()
+    {
+        await StartAsync();
+        (await AddAsync("--min", "1")).AssertSuccess();
+        await ShowsAsync("working", "worker", "list");
+
+        string id = await _swarm.DispatchAsync(
+            "login", "c", "--bash", "a", "true", "--by", "slurm", "--with", "nodes=2", "--with", "exclusive=yes");
+
+        await ShowsAsync("swarm worker set cpu --min 0", "campaign", "analyze", id);
+        (await _swarm.RunAsync("worker", "set", "cpu", "--min", "0")).AssertSuccess();
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task An_idle_allocation_makes_way_for_a_job_and_a_queued_one_goes_with_its_campaign()
     {
         await StartAsync();

@@ -55,6 +55,14 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     private static (DateTime, DateTime) Cover((DateTime Start, DateTime End) a, (DateTime Start, DateTime End) b) =>
         (a.Start < b.Start ? a.Start : b.Start, a.End > b.End ? a.End : b.End);
 
+    // Notes on the whole attempt, such as its limit, are inserted before the first semicolon of its message.
+    private static string Brief(PluginOutcome outcome)
+    {
+        string[] lines = outcome.Message.Split('\n');
+        lines[0] = lines[0].Replace("; ", ", ", StringComparison.Ordinal);
+        return Printable.Of(ProcessOutcome.OneLine(string.Join('\n', lines)), MaxLength);
+    }
+
     private void RecordSuccess(int element)
     {
         try
@@ -81,8 +89,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure())
             .ThenBy(one => one is not (ErrorCode.OutOfMemory or ErrorCode.TimedOut)).First();
         Func<int, string> nameOf = ElementTable.NamesOf(activity);
-        IEnumerable<string> shown = _failed.Take(MaxShown).Select(
-            one => $"{nameOf(one.Key)} ({Printable.Of(ProcessOutcome.OneLine(one.Value.Message), MaxLength)})");
+        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{nameOf(one.Key)} ({Brief(one.Value)})");
         string more = _failed.Count > MaxShown ? ", …" : "";
         string message = $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}";
         return new PluginOutcome(code, message)

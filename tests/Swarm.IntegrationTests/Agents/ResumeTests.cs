@@ -162,8 +162,10 @@ public sealed class ResumeTests : IDisposable
     [Trait("Tier", "Full")]
     public async Task A_canceled_array_is_continued_once_its_elements_have_ended()
     {
-        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
-        LiveAgent alpha = swarm["alpha"];
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync();
+        swarm.Configure = options =>
+            options with { Execution = options.Execution with { KillGrace = TimeSpan.FromMinutes(1) } };
+        LiveAgent alpha = await swarm.AddAsync("alpha");
 
         // The second element is slow to stop, and the other step fails once that element runs.
         string line = $"echo {{index}} >> '{Journal}'; mkdir -p out; echo {{index}} > out/{{index}}; "

@@ -132,8 +132,13 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         {
             Resources = new Resources(1000, 64L << 20),
         };
-        ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(greedy));
-        Assert.Equal(ErrorCode.OutOfMemory, failed.Code);
+        ActivitySpec array = greedy with
+        {
+            Options = new Dictionary<string, string>(greedy.Options) { ["elements"] = "2" },
+        };
+        ActivityOutcome.Failed[] failed =
+            await Task.WhenAll(_site.Fail(Orders.Single(greedy)), _site.Fail(Orders.Single(array)));
+        Assert.All(failed, one => Assert.Equal(ErrorCode.OutOfMemory, one.Code));
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]

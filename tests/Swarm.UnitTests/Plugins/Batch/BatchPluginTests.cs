@@ -270,7 +270,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(ErrorCode.OutOfMemory, outcome.Code);
         Assert.StartsWith(
-            "2 of 3 elements failed: 0 (ended by signal 9 (SIGKILL); stderr ends: oops), 1 (job 1_1 of Slurm exceeded",
+            "2 of 3 elements failed: 0 (ended by signal 9 (SIGKILL), stderr ends: oops), 1 (job 1_1 of Slurm exceeded",
             outcome.Message);
     }
 
