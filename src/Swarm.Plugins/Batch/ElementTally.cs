@@ -1,5 +1,6 @@
 using Swarm.Model;
 using Swarm.Plugins.Map;
+using Swarm.Plugins.Shell;
 
 namespace Swarm.Plugins.Batch;
 
@@ -12,6 +13,7 @@ namespace Swarm.Plugins.Batch;
 internal sealed class ElementTally(ElementJournal journal, int open, IProgress<ActivityProgress> progress)
 {
     private const int MaxShown = 3;
+    private const int MaxLength = 400;
 
     private readonly SortedDictionary<int, PluginOutcome> _failed = [];
     private ProgramUsage _usage = ProgramUsage.None;
@@ -21,6 +23,12 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
 
     /// <summary>What the ended elements have used.</summary>
     internal ProgramUsage Usage => _usage;
+
+    /// <summary>How many elements have failed, other than by a fault of the infrastructure.</summary>
+    internal int Failures { get; private set; }
+
+    /// <summary>How many elements have not ended.</summary>
+    internal int Unfinished => journal.Count - _ended;
 
     /// <summary>Records an element's outcome.</summary>
     internal void Add(int element, PluginOutcome outcome)
@@ -36,6 +44,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         else
         {
             _failed[element] = outcome;
+            Failures += outcome.Code.IsInfrastructure() ? 0 : 1;
         }
 
         string failures = _failed.Count > 0 ? $", {_failed.Count} failed" : "";
@@ -45,6 +54,14 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
 
     private static (DateTime, DateTime) Cover((DateTime Start, DateTime End) a, (DateTime Start, DateTime End) b) =>
         (a.Start < b.Start ? a.Start : b.Start, a.End > b.End ? a.End : b.End);
+
+    // Notes on the whole attempt, such as its limit, are inserted before the first semicolon of its message.
+    private static string Brief(PluginOutcome outcome)
+    {
+        string[] lines = outcome.Message.Split('\n');
+        lines[0] = lines[0].Replace("; ", ", ", StringComparison.Ordinal);
+        return Printable.Of(ProcessOutcome.OneLine(string.Join('\n', lines)), MaxLength);
+    }
 
     private void RecordSuccess(int element)
     {
@@ -59,7 +76,8 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     }
 
     /// <summary>
-    /// The combined outcome. An infrastructure error is reported only if no element failed for another reason.
+    /// The combined outcome. An exceeded limit comes first, so that a retry raises it. An infrastructure error is
+    /// reported only if no element failed for another reason.
     /// </summary>
     internal PluginOutcome Sum(ActivitySpec activity)
     {
@@ -68,9 +86,10 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
             return PluginOutcome.Done with { Usage = _usage, Ran = _ran };
         }
 
-        ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure()).First();
+        ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure())
+            .ThenBy(one => one is not (ErrorCode.OutOfMemory or ErrorCode.TimedOut)).First();
         Func<int, string> nameOf = ElementTable.NamesOf(activity);
-        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{nameOf(one.Key)} ({one.Value.Message})");
+        IEnumerable<string> shown = _failed.Take(MaxShown).Select(one => $"{nameOf(one.Key)} ({Brief(one.Value)})");
         string more = _failed.Count > MaxShown ? ", …" : "";
         string message = $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}";
         return new PluginOutcome(code, message)
