@@ -22,6 +22,7 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     protected GuardedPlugin(IActivityPlugin plugin)
     {
         _plugin = plugin;
+        IsBuiltIn = plugin.GetType().Assembly == typeof(IActivityPlugin).Assembly;
         Name = plugin.GetType().Name;
         Name = Read(() => plugin.Name, Name);
     }
@@ -44,7 +45,7 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     /// <summary>Whether it may be executed again to adopt its programs, which only Swarm's own code may.</summary>
     internal bool IsReplayable => IsBuiltIn;
 
-    private bool IsBuiltIn => _plugin.GetType().Assembly == typeof(IActivityPlugin).Assembly;
+    private bool IsBuiltIn { get; }
 
     /// <summary>The agent's clock.</summary>
     protected TimeProvider Time { get; private set; } = TimeProvider.System;
