@@ -22,17 +22,7 @@ internal static class ChunkedCopy
             new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
         try
         {
-            (long read, long written) = (0, 0);
-            nint CopyChunk() => CopyRange(from.SafeFileHandle, ref read, to.SafeFileHandle, ref written, ChunkBytes, 0);
-            while (await Task.Run(CopyChunk, cancellationToken) > 0)
-            {
-                // The kernel or a file server copies without this process.
-            }
-
-            // This copies between file systems, and reports the cause if the call above has failed.
-            (from.Position, to.Position) = (read, written);
-            await from.CopyToAsync(to, BufferBytes, cancellationToken);
-            await to.FlushAsync(cancellationToken);
+            await CopyRestAsync(from, to, 0, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -46,6 +36,23 @@ internal static class ChunkedCopy
         {
             FileCalls.TrySetWriteTime(target, original.WrittenNanos);
         }
+    }
+
+    /// <summary>Copies the content from an offset on, to the same offset.</summary>
+    internal static async Task CopyRestAsync(
+        FileStream from, FileStream to, long offset, CancellationToken cancellationToken)
+    {
+        (long read, long written) = (offset, offset);
+        nint CopyChunk() => CopyRange(from.SafeFileHandle, ref read, to.SafeFileHandle, ref written, ChunkBytes, 0);
+        while (await Task.Run(CopyChunk, cancellationToken) > 0)
+        {
+            // The kernel or a file server copies without this process.
+        }
+
+        // This copies between file systems, and reports the cause if the call above has failed.
+        (from.Position, to.Position) = (read, written);
+        await from.CopyToAsync(to, BufferBytes, cancellationToken);
+        await to.FlushAsync(cancellationToken);
     }
 
     [DllImport("libc", EntryPoint = "copy_file_range")]

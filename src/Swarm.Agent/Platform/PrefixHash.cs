@@ -2,7 +2,9 @@ namespace Swarm.Agent.Platform;
 
 /// <summary>The hash of the first chunks of a file that is still being written. Not thread-safe.</summary>
 /// <remarks>The writer may change those chunks again, so their tags are compared once the file is complete.</remarks>
-internal sealed class PrefixHash(IChunkMac mac) : IDisposable
+/// <param name="mac">Makes the tags.</param>
+/// <param name="copy">An empty file that gets the same chunks; null for none.</param>
+internal sealed class PrefixHash(IChunkMac mac, EarlyCopy? copy = null) : IDisposable
 {
     /// <summary>The length of each chunk.</summary>
     internal const int ChunkSizeBytes = 1 << 20;
@@ -17,6 +19,9 @@ internal sealed class PrefixHash(IChunkMac mac) : IDisposable
     /// <summary>How much has been hashed.</summary>
     internal long SizeBytes => (long)_tags.Count * ChunkSizeBytes;
 
+    /// <summary>The bytes that were hashed; null if they are not kept.</summary>
+    internal EarlyCopy? Copy { get; private set; } = copy;
+
     /// <summary>Adds the next chunk.</summary>
     internal void Append(ReadOnlySpan<byte> chunk)
     {
@@ -27,6 +32,16 @@ internal sealed class PrefixHash(IChunkMac mac) : IDisposable
 
         _tags.Add(mac.TagOf(_tags.Count, chunk));
         _hash.Append(chunk);
+        if (Copy?.TryAppend(chunk) == false)
+        {
+            DropCopy();
+        }
+    }
+
+    internal void DropCopy()
+    {
+        Copy?.Dispose();
+        Copy = null;
     }
 
     /// <summary>Whether a chunk is the one that was hashed at an offset.</summary>
@@ -38,11 +53,15 @@ internal sealed class PrefixHash(IChunkMac mac) : IDisposable
     {
         const long StepBytes = ChunksPerState * ChunkSizeBytes;
         int state = (int)(matchedBytes / StepBytes);
-        return matchedBytes == SizeBytes ? (_hash.Clone(), SizeBytes) : (_states[state].Clone(), state * StepBytes);
+        (DigestBuilder hash, long sizeBytes) =
+            matchedBytes == SizeBytes ? (_hash, SizeBytes) : (_states[state], state * StepBytes);
+        Copy?.ConfirmedBytes = sizeBytes;
+        return (hash.Clone(), sizeBytes);
     }
 
     public void Dispose()
     {
+        DropCopy();
         mac.Dispose();
         _hash.Dispose();
         _states.ForEach(state => state.Dispose());

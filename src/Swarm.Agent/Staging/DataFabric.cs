@@ -118,6 +118,8 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The directory layout below the agent's root.</summary>
     internal AgentFolders Folders => _store.Folders;
 
+    internal LocalAgentInfo Self => _self;
+
     /// <summary>Transfer limits and statistics.</summary>
     internal TransferLimiter Traffic { get; }
 

@@ -1,5 +1,6 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Model;
 using Xunit;
@@ -7,7 +8,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Staging;
 
-/// <summary>An output that is hashed while it grows gets the digest of its final content.</summary>
+/// <summary>An output that is hashed while it grows gets the digest and the copy of its final content.</summary>
 public sealed class GrowingOutputTests : IAsyncLifetime
 {
     private const int MiB = 1 << 20;
@@ -20,16 +21,20 @@ public sealed class GrowingOutputTests : IAsyncLifetime
 
     public GrowingOutputTests()
     {
+        _net.SharesLargeInputs = true;
         _site = _net.Add("alpha");
         ActivitySpec spec = Sh("make", "true", "d") with { OutputPatterns = [new OutputPattern("*.bam")] };
         _workspace = new Workspace(_site.Folders, Orders.Single(spec));
         _workspace.Create();
         Directory.CreateDirectory(_workspace.PathOf("d"));
         File.WriteAllText(_workspace.PathOf("empty.bam"), "");
-        _growing = new GrowingOutputs(_workspace);
+        _growing = new GrowingOutputs(_workspace, _site.Store, path => path == "d/f");
     }
 
     private long HashedBytes => _growing.HashedPrefixes.Values.Sum(prefix => prefix.SizeBytes);
+
+    private string[] Copies =>
+        Directory.Exists(_site.Folders.Scratch) ? Directory.GetFiles(_site.Folders.Scratch, "input-*") : [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -65,6 +70,31 @@ public sealed class GrowingOutputTests : IAsyncLifetime
 
         Assert.Equal((Digest.Of(content), (long)length), (made.Files[0].Digest, made.Files[0].SizeBytes));
         Assert.Empty(_growing.HashedPrefixes);
+
+        // A copy that has no confirmed part is left to the first reader.
+        bool isCopied = length >= 16 * MiB && (rewritten is null or >= 16 * MiB);
+        Assert.Equal(isCopied ? [Digest.Of(content)] : [], Copies.Select(copy => Digest.Of(File.ReadAllBytes(copy))));
+        if (isCopied)
+        {
+            string early = Copies[0], blob = _site.Store.Require(made.Files[0].Digest, executable: false).Path;
+            SharedCopies.Copy read = await _site.Store.Shared.OfBlobAsync(
+                blob, made.Files[0].Digest, ContentModes.Like(blob, executable: false), default);
+            Assert.Equal(early, read.Path);
+        }
+    }
+
+    [Theory]
+    [InlineData("d/f", 1)]
+    [InlineData("a.bam", 0)]
+    public async Task Only_a_file_with_a_next_reader_is_copied_and_the_copy_goes_with_it(string name, int copies)
+    {
+        await GrowAsync(name, 4 * MiB, MiB);
+        Assert.Equal(copies, Copies.Length);
+
+        File.Delete(_workspace.PathOf(name));
+        await _growing.AdvanceAsync(default);
+
+        Assert.Empty(Copies);
     }
 
     [Theory]

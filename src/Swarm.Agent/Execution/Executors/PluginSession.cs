@@ -1,6 +1,7 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Core.Primitives;
 using Swarm.Plugins;
@@ -182,7 +183,10 @@ internal sealed class PluginSession
         PluginRequest request, CancellationToken cancellationToken)
     {
         StagedAttempt staged = request.Staged;
-        _growing = request.HashesEarly ? new GrowingOutputs(staged.Workspace) : null;
+        DataFabric fabric = _attempt.Services.Fabric;
+        _growing = request.HashesEarly
+            ? new(staged.Workspace, fabric.Store, path => NextReaders.NeedCopy(_attempt.Order, fabric.Self, path))
+            : null;
         using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task? saving = _attempt.Checkpointer?.SavePeriodicallyAsync(
             _attempt.CheckpointFilesIn(staged.Workspace, staged.Inputs.Watch),

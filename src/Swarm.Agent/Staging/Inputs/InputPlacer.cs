@@ -16,11 +16,16 @@ internal sealed class InputPlacer(
     InputWatch watch,
     TimeProvider time)
 {
+    private const int AlreadyExists = 17;
+
     private readonly PlacementRules _rules = new(workspace, plans, sharing, store);
     private readonly List<InputMount> _mounts = [];
     private readonly ConcurrentDictionary<string, SharedCopies.Copy> _shared = [];
     private readonly Lazy<HashSet<Digest>> _keptCopies = new(() => [.. store.Copies.Digests(store.TryOpen)]);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
+
+    // The modification time of each private copy, by input and file; 0 if only the file system knows it.
+    private readonly long[][] _copyNanos = [.. plans.Select(files => new long[files.Count])];
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
 
@@ -33,20 +38,23 @@ internal sealed class InputPlacer(
     {
         InputForm[][] ways =
             [.. plans.Select((files, i) => _rules.Choose(Inputs[i], files, TopsOf(workspace, Inputs[i], files)))];
-        Item[] items = [.. plans.SelectMany((files, i) => files.Zip(ways[i], (f, way) => new Item(Inputs[i], f, way)))];
+        IEnumerable<Item> items =
+            plans.SelectMany((files, i) => files.Zip(ways[i], (file, way) => new Item(Inputs[i], file, way)));
         Item[] shared = [.. items.Where(item => item.Way == InputForm.SharedCopy)];
         await FileBatch.ForAsync(shared.Length, (i, token) => AcquireAsync(shared[i], token), cancellationToken);
 
         // Local files keep their own times, and what activities wrote comes after them.
         WriteWindow window = WriteWindow.Since(
             plans.SelectMany(files => files).Select(file => file.WrittenNanos).DefaultIfEmpty().Max(), time);
-        bool hasOrder = items.Length > 1;
+        bool hasOrder = plans.Sum(files => files.Count) > 1;
         if (hasOrder)
         {
             // Before any link exists: attempts that waited for the same transfer link at the same moment.
             store.WriteOrder.Prepare(
-                Ordered(file => !WriteOrder.IsLarge(file.SizeBytes) ? null
-                    : SharedCopyOf(file)?.Path ?? store.PathOf(file.Digest!.Value, file.Executable)),
+                [
+                    .. Ordered("", file => !WriteOrder.IsLarge(file.SizeBytes) ? null
+                        : SharedCopyOf(file)?.Path ?? store.PathOf(file.Digest!.Value, file.Executable)),
+                ],
                 window,
                 isInStore: true);
         }
@@ -60,7 +68,7 @@ internal sealed class InputPlacer(
         if (hasOrder)
         {
             await store.WriteOrder.ApplyAsync(
-                Ordered(file => workspace.PathOf(file.Target)), window, cancellationToken);
+                Ordered(workspace.WorkingDir, file => file.Target), window, cancellationToken);
         }
 
         IEnumerable<PlannedFile> all = plans.SelectMany(files => files);
@@ -82,8 +90,8 @@ internal sealed class InputPlacer(
         };
     }
 
-    private string WarningOf(Item[] items) =>
-        Array.Find(items, item => item.Way == InputForm.SymbolicLink && !_rules.IsMarked(item.Input)) is { } linked
+    private string WarningOf(IEnumerable<Item> items) =>
+        items.FirstOrDefault(item => item.Way == InputForm.SymbolicLink && !_rules.IsMarked(item.Input)) is { } linked
             ? $"its input '{Printable.Of(linked.Input.Name)}' was too large to copy and could not be mounted, so it "
                 + "got symbolic links, which 'tar' and 'find -type f' do not follow; .Writable() gives a copy"
             : "";
@@ -125,26 +133,27 @@ internal sealed class InputPlacer(
             ? ", which another owner of the file or the agent's fabric.linkOwnInputs can avoid" : "";
 
     // Files without a known order form one group of one rank, so none looks older than another.
-    private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
+    private IEnumerable<OrderedFile> Ordered(string folder, Func<PlannedFile, string?> pathOf)
     {
         CampaignGraph graph = workspace.Order.Graph;
-        List<OrderedFile> ordered = [];
         for (int i = 0; i < plans.Count; i++)
         {
             (int level, int group) =
                 Inputs[i].Ref is DataRef.Output output && graph.TryFind(output.Activity, out int by)
                 ? (ActivityDepths.Of(graph, by), by)
                 : (0, plans[i].Any(file => file.WriteOrder > 0) ? i : -1);
-            foreach (PlannedFile file in plans[i])
+            foreach ((PlannedFile file, long nanos) in plans[i].Zip(_copyNanos[i]))
             {
                 if (file is { Digest: { } digest, IsDirectory: false } && pathOf(file) is { } path)
                 {
-                    ordered.Add(new OrderedFile(path, digest, level, group, file.WriteOrder));
+                    yield return new OrderedFile(path, digest, level, group, file.WriteOrder)
+                    {
+                        Folder = folder,
+                        PrivateCopy = nanos == 0 ? null : (file.SizeBytes, nanos),
+                    };
                 }
             }
         }
-
-        return ordered;
     }
 
     private async ValueTask<StagedInput> PlaceAsync(int index, InputForm[] ways, CancellationToken cancellationToken)
@@ -162,7 +171,8 @@ internal sealed class InputPlacer(
             string[] targets = [.. files.Select(file => _folders.Prepare(file.Target))];
             await FileBatch.ForAsync(
                 files.Count,
-                (i, token) => PutAsync(targets[i], new Item(input, files[i], ways[i]), token),
+                async (i, token) =>
+                    _copyNanos[index][i] = await PutAsync(targets[i], new Item(input, files[i], ways[i]), token) ?? 0,
                 cancellationToken);
             _mounts.AddRange(isWhole
                 ? tops.Select(top => new InputMount(top, top))
@@ -233,21 +243,39 @@ internal sealed class InputPlacer(
         }
     }
 
-    private async ValueTask PutAsync(string target, Item item, CancellationToken cancellationToken)
+    private static SwarmException Collision(PlannedFile file) => new(
+        ErrorCode.BadReference,
+        $"two inputs provide '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
+
+    /// <returns>The modification time of a private copy, if that is known.</returns>
+    private async ValueTask<long?> PutAsync(string target, Item item, CancellationToken cancellationToken)
     {
         (_, PlannedFile file, InputForm way) = item;
+        bool isCopy = !file.IsDirectory && way is (InputForm.WritableCopy or InputForm.ReadOnlyCopy);
+        try
+        {
+            // Most files take this path, which needs no lookup of the target.
+            if (isCopy && file is { Digest: { } small, Executable: false, SizeBytes: <= SmallFile.MaxBytes }
+                && store.TryCopySmall(small, target, way == InputForm.WritableCopy) is { } nanos)
+            {
+                return nanos;
+            }
+        }
+        catch (IOException failure) when (failure.HResult == AlreadyExists)
+        {
+            throw Collision(file);
+        }
+
         if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
-            throw new SwarmException(
-                ErrorCode.BadReference,
-                $"two inputs provide '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
+            throw Collision(file);
         }
 
         if (file.IsDirectory)
         {
             FileCalls.TryMakeFolder(target);
         }
-        else if (way is InputForm.WritableCopy or InputForm.ReadOnlyCopy)
+        else if (isCopy)
         {
             try
             {
@@ -273,6 +301,8 @@ internal sealed class InputPlacer(
         {
             File.CreateSymbolicLink(target, file.LocalPath!);
         }
+
+        return null;
     }
 
     private async ValueTask CopyAsync(

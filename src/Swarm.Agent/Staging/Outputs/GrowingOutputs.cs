@@ -3,15 +3,20 @@ using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Signing;
+using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>
 /// Hashes large outputs from the page cache while their program writes them, so that their readers start sooner.
+/// The same pass writes the shared copy that a reader would otherwise wait for.
 /// </summary>
 /// <remarks>A file that it misses or gives up is hashed when it is collected, with the same result.</remarks>
-internal sealed class GrowingOutputs(Workspace workspace)
+/// <param name="workspace">Where the outputs are.</param>
+/// <param name="store">Keeps the shared copies.</param>
+/// <param name="needsCopy">Whether a file, by its path from the output directory, will need a shared copy.</param>
+internal sealed class GrowingOutputs(Workspace workspace, DiskContentStore store, Predicate<string> needsCopy)
 {
     /// <summary>Smaller files are hashed in milliseconds.</summary>
     internal const long MinSizeBytes = 4 << 20;
@@ -27,6 +32,7 @@ internal sealed class GrowingOutputs(Workspace workspace)
     private static readonly SemaphoreSlim s_slots = new(Math.Max(1, Environment.ProcessorCount / 2));
 
     private readonly HashSet<ulong> _abandoned = [];
+    private readonly HashSet<ulong> _tooLargeForPrivateCopy = [];
     private Dictionary<ulong, long> _sizes = [];
     private ConcurrentDictionary<ulong, PrefixHash>? _prefixes;
     private bool _isBehind;
@@ -79,7 +85,15 @@ internal sealed class GrowingOutputs(Workspace workspace)
             foreach (ulong gone in before.Keys.Where(inode => _sizes.GetValueOrDefault(inode) < before[inode]))
             {
                 _abandoned.Remove(gone);
+                _tooLargeForPrivateCopy.Remove(gone);
                 TakePrefix(gone)?.Dispose();
+            }
+
+            // The program has the first claim to the disk.
+            if (_prefixes?.Values.Where(prefix => prefix.Copy is not null).ToList() is [_, ..] copied
+                && !store.Shared.HasRoomFor(_sizes.Values.Sum()))
+            {
+                copied.ForEach(prefix => prefix.DropCopy());
             }
 
             // A file that has never grown is an input, or was allocated in advance and is still being filled.
@@ -102,7 +116,7 @@ internal sealed class GrowingOutputs(Workspace workspace)
     private async Task HashAsync(string path, FileStat stat, CancellationToken cancellationToken)
     {
         const int ChunkBytes = PrefixHash.ChunkSizeBytes;
-        PrefixHash prefix = HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash(new ChunkGmac()));
+        PrefixHash prefix = PrefixOf(path, stat);
         long chunks = (stat.SizeBytes - prefix.SizeBytes) / ChunkBytes;
         if (chunks <= 0 || FileCalls.RealPath(workspace.Root) is not { } root)
         {
@@ -132,6 +146,20 @@ internal sealed class GrowingOutputs(Workspace workspace)
             ArrayPool<byte>.Shared.Return(chunk);
             s_slots.Release();
         }
+    }
+
+    private PrefixHash PrefixOf(string path, FileStat stat)
+    {
+        if (stat.SizeBytes > store.CheapCopyBytes && _tooLargeForPrivateCopy.Add(stat.Inode) && !store.CopiesInputs
+            && needsCopy(Path.GetRelativePath(workspace.OutputDir, path)) && store.Shared.HasRoomFor(stat.SizeBytes)
+            && store.Shared.TryBeginEarly() is { } copy)
+        {
+            // The hash starts again, so that the copy holds exactly the bytes that were hashed.
+            TakePrefix(stat.Inode)?.Dispose();
+            HashedPrefixes[stat.Inode] = new PrefixHash(new ChunkGmac(), copy);
+        }
+
+        return HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash(new ChunkGmac()));
     }
 
     private IEnumerable<(string Path, FileStat Stat)> Find()

@@ -65,7 +65,7 @@ internal sealed class OutputCollector(
         await write(async () => await FileBatch.ForAsync(
             distinct.Length,
             async (i, token) => stored[distinct[i].File.Path] = stored.GetValueOrDefault(distinct[i].File.Path)
-                ?? await CollectAsync(distinct[i], hashed, pins, token),
+                ?? await CollectAsync(distinct[i], StatusOf(distinct[i].File), hashed, pins, token),
             cancellationToken));
         IReadOnlyList<OutputFile> ranked = WriteOrder.Ranked(
             [.. found.Select(one => (stored[one.File.Path] with { Path = one.Path }, one.File.Stat.WrittenNanos))]);
@@ -76,6 +76,10 @@ internal sealed class OutputCollector(
             WriteWindow.Since(beganNanos, time),
             isInStore: false);
         return new StoredOutputs(format.ForActiveProtocol(ranked), beganNanos) { Modes = modes };
+
+        // A mounted original has been replaced by a copy since it was found.
+        FileStat? StatusOf(FoundFile file) =>
+            inputs.Mounts.Count == 0 && VerifiedFiles.Covers(file.Stat) ? file.Stat : null;
     }
 
     /// <summary>Records where the outputs will be published, and builds their manifest.</summary>
@@ -142,6 +146,7 @@ internal sealed class OutputCollector(
 
     private async ValueTask<OutputFile> CollectAsync(
         (FoundFile File, string Path) found,
+        FileStat? status,
         GrowingOutputs? hashed,
         ContentPins.Scope pins,
         CancellationToken cancellationToken)
@@ -154,7 +159,15 @@ internal sealed class OutputCollector(
         try
         {
             using PrefixHash? prefix = hashed?.TakePrefix(found.File.Stat.Inode);
-            return await store.ImportOutputAsync(found.File.Path, prefix, pins, cancellationToken);
+            OutputFile file = await store.ImportOutputAsync(found.File.Path, status, prefix, pins, cancellationToken);
+            if (prefix?.Copy is { ConfirmedBytes: > 0 } early && file.SizeBytes >= GrowingOutputs.MinSizeBytes)
+            {
+                string blob = store.Require(file.Digest, file.Executable).Path;
+                await store.Shared.FinishEarlyAsync(
+                    early, blob, file.Digest, ContentModes.Like(blob, file.Executable), cancellationToken);
+            }
+
+            return file;
         }
         catch (UnauthorizedAccessException refused)
         {

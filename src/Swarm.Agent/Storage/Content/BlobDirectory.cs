@@ -71,6 +71,10 @@ internal sealed class BlobDirectory
         return null;
     }
 
+    /// <summary>Whether a blob has a file, intact or not.</summary>
+    internal bool HasFile(Digest digest) => FileCalls.Stat(PathOf(digest, Plain), follow: false) is not null
+        || FileCalls.Stat(PathOf(digest, Runnable), follow: false) is not null;
+
     /// <summary>Whether a file needs no hashing. Who made it writable may also have restored its time.</summary>
     internal bool IsIntact(FileStat facts, Digest digest) => !facts.IsWritable && Verified.IsIntact(facts, digest);
 

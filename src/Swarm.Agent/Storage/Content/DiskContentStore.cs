@@ -183,16 +183,16 @@ internal sealed class DiskContentStore : IContentStore
     /// </summary>
     internal ValueTask<OutputFile> ImportFileAsync(
         string path, ContentPins.Scope pins, CancellationToken cancellationToken) =>
-        ImportFileAsync(path, isOutput: false, null, pins, cancellationToken);
+        ImportFileAsync(path, null, isOutput: false, null, pins, cancellationToken);
 
-    /// <summary>The same for an output, whose start may have been hashed while it was written.</summary>
+    /// <summary>The same for an output, whose status may be known, and whose start may have been hashed.</summary>
     /// <remarks>
     /// It replaces an equal blob that is not in use. That one may be silently corrupt, and is a hard link to an earlier
     /// result, which its user may change.
     /// </remarks>
     internal ValueTask<OutputFile> ImportOutputAsync(
-        string path, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken) =>
-        ImportFileAsync(path, isOutput: true, prefix, pins, cancellationToken);
+        string path, FileStat? status, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken token) =>
+        ImportFileAsync(path, status, isOutput: true, prefix, pins, token);
 
     /// <inheritdoc/>
     public ValueTask ReceiveAsync(
@@ -246,21 +246,27 @@ internal sealed class DiskContentStore : IContentStore
         PlaceAsync(digest, path, executable, mayLink: true, cancellationToken);
 
     /// <summary>Makes a private copy of a blob.</summary>
-    internal async ValueTask CopyIntoAsync(
+    internal ValueTask CopyIntoAsync(
         Digest digest, string path, bool executable, bool isWritable, CancellationToken cancellationToken)
     {
         (string source, FileStat stored) = Require(digest, executable);
-        ushort mode = (ushort)(ContentModes.Of(executable, stored.Mode) | (isWritable ? FileStat.OwnerWrites : 0));
+        ushort mode = CopyModeOf(stored, executable, isWritable);
+        return PlaceAsync(source, stored, path, mode, mayLink: false, cancellationToken);
+    }
 
-        // This takes few system calls, but the umask could clear an execute permission.
-        using SmallFile? small = executable ? null : SmallFile.TryRead(source, stored.SizeBytes);
+    /// <summary>The same in fewer system calls. The copy is not executable, which the umask could prevent.</summary>
+    /// <returns>The copy's modification time; null if the blob is not small, and was not copied.</returns>
+    internal long? TryCopySmall(Digest digest, string path, bool isWritable)
+    {
+        (string source, FileStat stored) = Require(digest, executable: false);
+        using SmallFile? small = SmallFile.TryRead(source, stored.SizeBytes);
         if (small is null)
         {
-            await PlaceAsync(source, stored, path, mode, mayLink: false, cancellationToken);
-            return;
+            return null;
         }
 
-        SmallFile.Create(path, small.Content, mode, stored.WrittenNanos);
+        SmallFile.Create(path, small.Content, CopyModeOf(stored, executable: false, isWritable), stored.WrittenNanos);
+        return stored.WrittenNanos;
     }
 
     /// <inheritdoc cref="BlobDirectory.Verify"/>
@@ -403,11 +409,16 @@ internal sealed class DiskContentStore : IContentStore
     }
 
     private async ValueTask<OutputFile> ImportFileAsync(
-        string path, bool isOutput, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken)
+        string path,
+        FileStat? status,
+        bool isOutput,
+        PrefixHash? prefix,
+        ContentPins.Scope pins,
+        CancellationToken cancellationToken)
     {
         try
         {
-            FileStat? facts = FileCalls.Stat(path, follow: false);
+            FileStat? facts = status ?? FileCalls.Stat(path, follow: false);
             bool executable = facts is { IsExecutable: true };
             (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
             if (_blobs.Verified.IsCoarse && OwnLarge(path, facts) is { } large)
@@ -419,13 +430,14 @@ internal sealed class DiskContentStore : IContentStore
             (Digest digest, long sizeBytes) = small is { } known
                 ? (known.Digest, known.Facts.SizeBytes)
                 : await FileHasher.HashSettledAsync(path, prefix, cancellationToken);
-            if (isOutput && (small?.Facts ?? OwnLarge(path, facts)) is { } own)
+            bool isNew = !_blobs.HasFile(digest);
+            if (!isNew && isOutput && (small?.Facts ?? OwnLarge(path, facts)) is { } own)
             {
                 _protection.Pins.ChangeUnlessPinned(digest, () => _blobs.Replace(digest, path, own));
             }
 
             pins.Pin(digest);
-            if (Find(digest) is null)
+            if (isNew || Find(digest) is null)
             {
                 using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
                 if (small is not null && TryAddLink(digest, path, small.Value.Facts))
@@ -480,6 +492,9 @@ internal sealed class DiskContentStore : IContentStore
         NoteUse(blob);
         return blob is not null;
     }
+
+    private static ushort CopyModeOf(FileStat stored, bool executable, bool isWritable) =>
+        (ushort)(ContentModes.Of(executable, stored.Mode) | (isWritable ? FileStat.OwnerWrites : 0));
 
     // Unrelated activities share the empty blob, so one private file must not decide its mode.
     private static ushort StoredModeOf(FileStat? facts, bool executable) =>

@@ -24,12 +24,46 @@ internal sealed class SharedCopies(
     /// <summary>The shared copy of a blob, until <see cref="Release"/>.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal ValueTask<Copy> OfBlobAsync(string blob, Digest digest, ushort mode, CancellationToken token) =>
-        AcquireAsync(KeyOf($"{digest} {mode}"), blob, digest, mode, token);
+        OfBlobAsync(blob, digest, mode, null, token);
+
+    /// <summary>Whether the disk has ample room for a copy.</summary>
+    internal bool HasRoomFor(long sizeBytes) => DiskFailure.FreeBytes(folders.Root) / SpareFactor >= sizeBytes;
+
+    /// <summary>Begins the copy of a file that is still being written; null if a reflink will be cheaper.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    internal EarlyCopy? TryBeginEarly()
+    {
+        // The program's own file is no sample: it may be locked, or replaced by a link.
+        string sample = NewPath();
+        try
+        {
+            File.WriteAllBytes(sample, [0]);
+            return sharing.UsesReflinks(sample, folders.Scratch) ? null : new EarlyCopy(NewPath());
+        }
+        finally
+        {
+            FileCalls.TryDelete(sample);
+        }
+    }
+
+    /// <summary>Makes that the shared copy of the file's blob, unless the blob has one.</summary>
+    internal async ValueTask FinishEarlyAsync(
+        EarlyCopy early, string blob, Digest digest, ushort mode, CancellationToken token)
+    {
+        try
+        {
+            Release(await OfBlobAsync(blob, digest, mode, early, token));
+        }
+        catch (Exception failure) when (failure is IOException or SwarmException)
+        {
+            // The first reader tries again, and reports the cause.
+        }
+    }
 
     /// <summary>The shared copy of a user's file as it is now, with its time, until <see cref="Release"/>.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal ValueTask<Copy> OfFileAsync(string path, ushort mode, CancellationToken token) =>
-        AcquireAsync(KeyOf($"{path} {StatusOf(path)} {mode}"), path, null, mode, token);
+        AcquireAsync(KeyOf($"{path} {StatusOf(path)} {mode}"), path, null, mode, null, token);
 
     /// <summary>Lends a blob itself as its shared copy; null if it has another link, which may be a result.</summary>
     internal Copy? TryLend(string blob, Digest digest)
@@ -117,8 +151,18 @@ internal sealed class SharedCopies(
     private void ScheduleSweep() =>
         _sweep ??= time.CreateTimer(_ => RemoveUnused(s_idleLimit), null, s_idleLimit / 2, Timeout.InfiniteTimeSpan);
 
+    private string NewPath()
+    {
+        DurableFile.CreateFolder(folders.Scratch);
+        return Path.Combine(folders.Scratch, $"input-{Guid.NewGuid():N}");
+    }
+
+    private ValueTask<Copy> OfBlobAsync(
+        string blob, Digest digest, ushort mode, EarlyCopy? early, CancellationToken token) =>
+        AcquireAsync(KeyOf($"{digest} {mode}"), blob, digest, mode, early, token);
+
     private async ValueTask<Copy> AcquireAsync(
-        Digest key, string source, Digest? digest, ushort mode, CancellationToken cancellationToken)
+        Digest key, string source, Digest? digest, ushort mode, EarlyCopy? early, CancellationToken cancellationToken)
     {
         using IDisposable turn = await _making.EnterAsync(key, cancellationToken);
         if (TryUse(key) is { } known)
@@ -126,7 +170,7 @@ internal sealed class SharedCopies(
             return known;
         }
 
-        Copy made = await MakeAsync(key, source, digest, mode, cancellationToken);
+        Copy made = await MakeAsync(key, source, digest, mode, early, cancellationToken);
         lock (_gate)
         {
             return _current[key] = made;
@@ -158,10 +202,10 @@ internal sealed class SharedCopies(
     }
 
     private async Task<Copy> MakeAsync(
-        Digest key, string source, Digest? known, ushort mode, CancellationToken cancellationToken)
+        Digest key, string source, Digest? known, ushort mode, EarlyCopy? early, CancellationToken cancellationToken)
     {
         FileStat original = StatusOf(source);
-        if (DiskFailure.FreeBytes(folders.Root) / SpareFactor < original.SizeBytes)
+        if (!HasRoomFor(original.SizeBytes))
         {
             RemoveUnused(TimeSpan.Zero);
         }
@@ -169,11 +213,11 @@ internal sealed class SharedCopies(
         // It evicts content from a full disk, but does not count towards the store's own limit.
         using IDisposable? room =
             await budget.ReserveAsync(budget.IsLimited ? 0 : original.SizeBytes, cancellationToken);
-        DurableFile.CreateFolder(folders.Scratch);
-        string path = Path.Combine(folders.Scratch, $"input-{Guid.NewGuid():N}");
+        string path = NewPath();
         try
         {
-            await sharing.CopyAsync(source, path, cancellationToken);
+            await (early?.FinishAsync(source, path, cancellationToken)
+                ?? sharing.CopyAsync(source, path, cancellationToken).AsTask());
             FileCalls.SetMode(path, mode);
             FileCalls.TrySetWriteTime(path, original.WrittenNanos);
             Digest digest = known ?? (await FileHasher.HashAsync(path, cancellationToken)).Digest;

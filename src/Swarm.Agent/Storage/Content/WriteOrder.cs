@@ -11,6 +11,7 @@ namespace Swarm.Agent.Storage.Content;
 internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
 {
     private const long StepNanos = 1000;
+    private const ushort RegularFile = 0x8000;
 
     // Files up to this size are copied rather than moving a larger one.
     private const long SmallBytes = 1L << 20;
@@ -126,7 +127,12 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
         }
     }
 
-    private Entry? Read(OrderedFile file, bool isInStore) =>
+    // The ordering of a private copy depends only on its size and time.
+    private Entry? Read(OrderedFile file, bool isInStore) => file.PrivateCopy is var (sizeBytes, nanos)
+        ? new Entry(file, new FileStat(RegularFile, 1, 0, sizeBytes, nanos, 0), Ownership.Private)
+        : Stat(file, isInStore);
+
+    private Entry? Stat(OrderedFile file, bool isInStore) =>
         FileCalls.Stat(file.Path, follow: false) is not { IsFile: true } facts ? null : new Entry(
             file,
             facts,

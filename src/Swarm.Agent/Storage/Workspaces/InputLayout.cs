@@ -11,7 +11,6 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
     private const string VersionsFile = "input-versions.json";
     private const string Filled = "filled";
 
-    private HashSet<string>? _inputs;
     private Dictionary<string, string>? _versions;
 
     internal Workspace Workspace => workspace;
@@ -19,12 +18,18 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
     /// <summary>The read-only mounts that the programs need.</summary>
     internal IReadOnlyList<InputMount> Mounts => mounts;
 
+    private IEnumerable<string>? Paths { get; init; }
+
+    // Most attempts never ask, and may have many files.
+    private HashSet<string> Inputs =>
+        field ??= Paths?.ToHashSet() ?? Read(InputsFile, WorkspaceJson.Default.HashSetString) ?? [];
+
     /// <summary>Records the input files that have been placed, by their paths from the working directory.</summary>
     /// <remarks>The files of a project first get their times back.</remarks>
     internal static InputLayout Record(
         Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths, DateTimeOffset now)
     {
-        HashSet<string> inputs = new(paths, StringComparer.Ordinal);
+        InputLayout layout = new(workspace, mounts) { Paths = paths };
         ActivitySpec spec = workspace.Order.Spec;
         if (spec is { OutputPatterns.Count: > 0 } or { OutputDirectory: not null }
             || (spec.Plugin is not ("shell" or FunctionCalls.Plugin) && Leftovers.MatterFor(spec)))
@@ -32,26 +37,26 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
             // Inputs are no matches and no leftovers, also when a restarted agent collects the outputs of a batch job.
             File.WriteAllBytes(
                 Path.Combine(workspace.Root, InputsFile),
-                JsonSerializer.SerializeToUtf8Bytes(inputs, WorkspaceJson.Default.HashSetString));
+                JsonSerializer.SerializeToUtf8Bytes(layout.Inputs, WorkspaceJson.Default.HashSetString));
         }
 
         if (EngineProjects.IsProject(spec))
         {
-            new ProjectCopy(workspace).RestoreTimes(inputs, now);
+            new ProjectCopy(workspace).RestoreTimes(layout.Inputs, now);
             File.WriteAllBytes(
                 Path.Combine(workspace.Root, VersionsFile),
                 JsonSerializer.SerializeToUtf8Bytes(
-                    inputs.Select(path => (path, Version: VersionOf(workspace.PathOf(path))))
+                    layout.Inputs.Select(path => (path, Version: VersionOf(workspace.PathOf(path))))
                         .Where(one => one.Version != Filled).ToDictionary(),
                     WorkspaceJson.Default.DictionaryStringString));
         }
 
-        return new InputLayout(workspace, mounts) { _inputs = inputs };
+        return layout;
     }
 
     /// <summary>The layout of input files that have been recorded already, if their paths are known.</summary>
     internal static InputLayout Of(Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths) =>
-        new(workspace, mounts) { _inputs = paths.ToHashSet() is { Count: > 0 } known ? known : null };
+        new(workspace, mounts) { Paths = paths.Any() ? paths : null };
 
     /// <summary>Whether an absolute path is that of an input file, as this or an earlier process recorded.</summary>
     /// <remarks>A project may hold the outputs of an earlier run. Those that its engine replaces are none.</remarks>
@@ -61,7 +66,7 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         return EngineProjects.IsProject(workspace.Order.Spec)
             ? (_versions ??= Read(VersionsFile, WorkspaceJson.Default.DictionaryStringString) ?? [])
                 .TryGetValue(name, out string? staged) && staged == VersionOf(path)
-            : (_inputs ??= Read(InputsFile, WorkspaceJson.Default.HashSetString) ?? []).Contains(name);
+            : Inputs.Contains(name);
     }
 
     /// <summary>Whether an absolute path lies in a mount.</summary>

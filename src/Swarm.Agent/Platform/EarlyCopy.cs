@@ -1,0 +1,55 @@
+namespace Swarm.Agent.Platform;
+
+/// <summary>A copy of a file that is still being written. It is deleted unless it is finished. Not thread-safe.</summary>
+internal sealed class EarlyCopy : IDisposable
+{
+    private readonly string _path;
+    private readonly FileStream _file;
+
+    /// <exception cref="IOException">It cannot be created.</exception>
+    internal EarlyCopy(string path)
+    {
+        _path = path;
+        _file = new FileStream(path, new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            BufferSize = 0,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+    }
+
+    /// <summary>How many of its first bytes are known to equal those of the complete file.</summary>
+    internal long ConfirmedBytes { get; set; }
+
+    /// <summary>Adds the next chunk; false if the disk refuses it.</summary>
+    internal bool TryAppend(ReadOnlySpan<byte> chunk)
+    {
+        try
+        {
+            _file.Write(chunk);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Takes all that is not confirmed from the complete file, and renames the copy.</summary>
+    /// <exception cref="IOException">The disk is full.</exception>
+    internal async Task FinishAsync(string source, string target, CancellationToken cancellationToken)
+    {
+        await using FileStream from = new(source, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        _file.SetLength(ConfirmedBytes);
+        await ChunkedCopy.CopyRestAsync(from, _file, ConfirmedBytes, cancellationToken);
+        await _file.DisposeAsync();
+        File.Move(_path, target);
+    }
+
+    public void Dispose()
+    {
+        _file.Dispose();
+        FileCalls.TryDelete(_path);
+    }
+}
