@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Platform;
 
-/// <summary>A copy of a file that is still being written. It is deleted unless it is finished. Not thread-safe.</summary>
+/// <summary>A copy of a file that is still being written. It is deleted unless finished. Not thread-safe.</summary>
 internal sealed class EarlyCopy : IDisposable
 {
     private readonly string _path;
