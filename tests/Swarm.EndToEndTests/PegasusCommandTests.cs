@@ -34,7 +34,8 @@ public sealed class PegasusCommandTests : IAsyncLifetime
 
         Assert.Matches(@"Tasks +3 +0 +0 +3 +0 +3", (await RunScriptAsync("pipeline")).Error);
         Assert.Matches(
-            @"(?s)Status +: failure.*/words' does not exist.*=mark_ID0000003=.*licence: No such file"
+            @"(?s)Status +: failure.*/words' does not exist.*Total jobs +: +4 .*succeeded +: +3 .*failed +: +1 "
+            + ".*unsubmitted +: +0 .*=mark_ID0000003=.*site: condorpool.*licence: No such file"
             + ".*add_inputs.*pegasus-run.*Workflow failed.*Tasks +3 +0 +0 +3 +1 +4",
             (await RunScriptAsync("rescue")).Error);
         await RunScriptAsync("hierarchy");

@@ -57,11 +57,14 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
             "the clean-up");
         Assert.Contains("unreachable", $"{await swarm.JsonAsync("worker", "list")}");
 
-        WriteTool(swarm, "true");
+        // The next worker gets a warning signal, as from a batch system, and passes it on.
+        WriteTool(swarm, "trap 'exit 0' USR1; while kill -USR1 $PPID; do sleep 0.1; done");
         (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
         await using ChildProgram next = StartWorker(swarm);
         await swarm.WaitForEndAsync(id, "a");
-        Assert.Contains("its process has ended", $"{await swarm.JsonAsync("activity", "show", $"{id}/a")}");
+        string shown = $"{await swarm.JsonAsync("activity", "show", $"{id}/a")}";
+        Assert.Contains("its process has ended", shown);
+        Assert.Contains("it exited with 0 after the warning signal", shown);
     }
 
     [RequiresTool("nats-server")]

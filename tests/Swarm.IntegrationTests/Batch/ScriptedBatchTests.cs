@@ -189,6 +189,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(ErrorCode.TimedOut, failed.Code);
         Assert.NotNull(site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint);
+        Assert.Contains("; its checkpoint was saved, and with .Retry(n) it would continue from there", failed.Message);
     }
 
     [Fact]

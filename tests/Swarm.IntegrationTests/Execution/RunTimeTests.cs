@@ -25,7 +25,9 @@ public sealed class RunTimeTests
 
         _time.Advance(TimeSpan.FromSeconds(2));
 
-        Assert.Equal(ErrorCode.TimedOut, (await end).Code);
+        ActivityOutcome.Failed failed = await end;
+        Assert.Equal(ErrorCode.TimedOut, failed.Code);
+        Assert.EndsWith("; 2 of 2 elements had not succeeded: 0, 1", failed.Message);
         Assert.True(File.Exists($"{marks}/terminated"));
     }
 
@@ -40,9 +42,26 @@ public sealed class RunTimeTests
         Assert.Equal(3_000_000, Assert.IsType<ActivityOutcome.Succeeded>(outcome).Figures.RunMicros);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 3_000_000)]
+    public async Task A_job_that_fails_in_its_queue_has_not_run(bool isQueued, long runMicros)
+    {
+        await using TestNet net = new() { RunTime = _time };
+        net.Plugins.Add(new SlowPlugin(_time) { WaitsElsewhere = isQueued, End = new(ErrorCode.Canceled, "removed") });
+
+        ActivityOutcome.Failed failed = await net.Add("alpha").Fail(Orders.Single(Orders.Spec("slow", [], null)));
+
+        Assert.Equal((ErrorCode.Canceled, runMicros), (failed.Code, failed.Figures.RunMicros));
+    }
+
     private sealed class SlowPlugin(FakeTimeProvider time) : IActivityPlugin
     {
         public string Name => "slow";
+
+        public bool WaitsElsewhere { get; init; }
+
+        internal PluginOutcome End { get; init; } = PluginOutcome.Done;
 
         public string Description => "takes a minute to prepare and three seconds to run";
 
@@ -52,15 +71,15 @@ public sealed class RunTimeTests
         public IReadOnlyList<string> Check(ActivitySpec activity) => [];
 
         public ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
-            Take(60);
+            Take(60, PluginOutcome.Done);
 
         public ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken) =>
-            Take(3);
+            Take(3, End);
 
-        private ValueTask<PluginOutcome> Take(int seconds)
+        private ValueTask<PluginOutcome> Take(int seconds, PluginOutcome outcome)
         {
             time.Advance(TimeSpan.FromSeconds(seconds));
-            return ValueTask.FromResult(PluginOutcome.Done);
+            return ValueTask.FromResult(outcome);
         }
     }
 }

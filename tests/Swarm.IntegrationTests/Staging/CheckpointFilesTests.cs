@@ -93,7 +93,9 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
 
         _alpha.Runner.Preempt(order.Activity, order.Attempt);
 
-        Assert.Equal(ErrorCode.Draining, Assert.IsType<ActivityOutcome.Released>(await end).Code);
+        ActivityOutcome.Released released = Assert.IsType<ActivityOutcome.Released>(await end);
+        Assert.Equal(ErrorCode.Draining, released.Code);
+        Assert.DoesNotContain(".Retry", released.Message);
         RunResult result = _alpha.Seen.OfType<AgentInput.RunEnded>().Single().Result;
         return order with { Attempt = order.Attempt.Next, Checkpoint = result.Checkpoint };
     }

@@ -20,6 +20,9 @@ public sealed class ClusterCommand
         ["free-login-node"] = () => new ClusterCommand(hasCluster: true).FreeLoginNode(),
         ["explicit-cores"] = () => new ClusterCommand(hasCluster: false).CoresLimitJobs(),
         ["older-protocol"] = () => new ClusterCommand(true, ProtocolVersion.ClusterJobs - 1).CoresLimitJobs(),
+        ["raised-walltime"] = () => new ClusterCommand(hasCluster: true).RetriesGetWalltimes(10, 20, 40),
+        ["older-walltime"] = () =>
+            new ClusterCommand(true, ProtocolVersion.RaisedWalltimes - 1).RetriesGetWalltimes(10, 10, 10),
     };
 
     private readonly Simulator _simulator;
@@ -55,7 +58,7 @@ public sealed class ClusterCommand
     public static void Run(string name) => s_cases[name]();
 
     internal static int RunAll(Action<string> write) => NamedCases.RunAll(
-        Cases, Run, "only the number of jobs, or an explicit size, limits the batch jobs of an agent", write);
+        Cases, Run, "the batch jobs of an agent have the right limits on number, size and walltime", write);
 
     private void LargeJobs()
     {
@@ -98,6 +101,39 @@ public sealed class ClusterCommand
         ExpectQueued("jobs", 3, "remove 'cores'");
     }
 
+    // Every attempt of a job without a time limit runs out of its walltime.
+    private void RetriesGetWalltimes(params int[] minutes)
+    {
+        List<TimeSpan?> given = [];
+        List<TimeSpan?> restored = [];
+        World.Runs.Witness += (_, order, outcome) =>
+        {
+            if (outcome is null)
+            {
+                given.Add(BatchSystems.WalltimeOf(order.Spec));
+                restored.Add(BatchSystems.WalltimeOf(new CampaignQueries(Find("job").Record.Save()).OrderOf(0).Spec));
+            }
+        };
+        ActivityOutcome.Failed late = new(ErrorCode.TimedOut, "its walltime has ended", RunFigures.None);
+        new RunFaults.FastFailing(0, 3_600_000_000, 0, late).Begin(World);
+        ActivitySpec job = new()
+        {
+            Name = "job",
+            Plugin = "slurm",
+            Options = new Dictionary<string, string> { [BatchSystems.WalltimeOption] = "0:10:00" },
+            Retries = minutes.Length - 1,
+            RetryPolicy = new RetryPolicy(TimePercent: 200),
+        };
+
+        Submit("job", [job]);
+        _simulator.Rest(30_000_000);
+
+        Require(
+            given.SequenceEqual(minutes.Select(one => (TimeSpan?)TimeSpan.FromMinutes(one))),
+            $"the attempts have the walltimes {string.Join(", ", given)}");
+        Require(restored.SequenceEqual(given), $"snapshots restore the walltimes {string.Join(", ", restored)}");
+    }
+
     private void Submit(string id, string plugin, int count, Resources needs, int seconds)
     {
         IEnumerable<ActivitySpec> steps = Enumerable.Range(0, count).Select(i => new ActivitySpec
@@ -108,7 +144,12 @@ public sealed class ClusterCommand
             ExpectedTime = TimeSpan.FromSeconds(seconds),
             TimeLimit = TimeSpan.FromMinutes(5),
         });
-        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, [.. steps], []);
+        Submit(id, [.. steps]);
+    }
+
+    private void Submit(string id, ActivitySpec[] steps)
+    {
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, steps, []);
         World.EventLog.Append(World.Agents[0], new LogEntry.CampaignSubmitted(graph, Digest.Of([1])), _ => { });
     }
 

@@ -34,4 +34,20 @@ public sealed class SubmissionHandlerTests
             problem is null ? [] : [$"'use': it reads '{reference}', but {problem}"],
             problems);
     }
+
+    [Theory]
+    [InlineData("slurm", "shell", true)]
+    [InlineData("slurm", "transfer", false)]
+    [InlineData("python", "shell", false)]
+    public void A_program_that_a_login_node_cannot_run_is_told_to_become_a_batch_job(
+        string offered, string needed, bool isTold)
+    {
+        ActivitySpec spec = new() { Name = "step", Plugin = needed, Arguments = ["true"] };
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "campaign", [spec], []);
+
+        string problem = Assert.Single(Unplaceable.In(graph, CampaignOwner.Local, SoloLog.SwarmWith(offered)));
+
+        Assert.Contains($"add '{needed}' or 'built-in'", problem);
+        Assert.Equal(isTold, problem.Contains($"a batch job with .By(\"{offered}\")", StringComparison.Ordinal));
+    }
 }

@@ -17,7 +17,7 @@ public sealed class ClusterJobTests
 
     [Theory]
     [MemberData(nameof(Scenarios))]
-    public void Only_their_number_or_an_explicit_size_limits_batch_jobs(string name) =>
+    public void Batch_jobs_have_the_right_limits_on_number_size_and_walltime(string name) =>
         Assert.Null(Record.Exception(() => ClusterCommand.Run(name)));
 
     [Theory]

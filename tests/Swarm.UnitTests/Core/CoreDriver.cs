@@ -9,7 +9,8 @@ using Swarm.Simulation;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>Drives a single core with log entries and returns its effects.</summary>
-internal sealed class CoreDriver(ulong seed, string name = "solo", int maxBatch = Batch.MaxItems, int depth = 4)
+internal sealed class CoreDriver(
+    ulong seed, string name = "solo", int maxBatch = Batch.MaxItems, int depth = 4, string[]? plugins = null)
 {
     internal const string Solo = "solo";
 
@@ -19,7 +20,7 @@ internal sealed class CoreDriver(ulong seed, string name = "solo", int maxBatch 
     internal AgentCore Core { get; } = new(
         new CoreSettings
         {
-            Capabilities = new(["noop"], [], [], new Resources(4000), 1000),
+            Capabilities = new(plugins ?? ["noop"], [], [], new Resources(4000), 1000),
             PublicKey = FakeSignatures.KeyOf(AgentId.Parse(name)),
             Endpoint = "127.0.0.1:1",
             MayFound = name == Solo,

@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -9,13 +10,14 @@ internal sealed class SoloLog
 {
     private const int MaxSteps = 10_000;
 
-    private readonly CoreDriver _agent = new(seed: 1);
+    private readonly CoreDriver _agent;
     private readonly Queue<AgentInput> _inputs = new();
     private readonly CampaignGraph _graph;
     private readonly ActivityOutcome[] _outcomes;
 
-    private SoloLog(int activities, ActivityOutcome[] outcomes)
+    private SoloLog(int activities, ActivityOutcome[] outcomes, string[]? plugins = null)
     {
+        _agent = new(seed: 1, plugins: plugins);
         _outcomes = outcomes;
         _graph = CampaignGraph.Create(
             CampaignId.Parse("c1"),
@@ -35,6 +37,14 @@ internal sealed class SoloLog
         SoloLog log = new(activities, outcomes);
         log.Run();
         return log;
+    }
+
+    /// <summary>The state of a swarm whose agent has one more plugin than <c>noop</c>.</summary>
+    internal static CoreQueries SwarmWith(string plugin)
+    {
+        SoloLog log = new(1, [new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None)], ["noop", plugin]);
+        log.Run();
+        return log._agent.Core.Queries;
     }
 
     internal ActivityId Activity(int index) => new(_graph.Id, index);
