@@ -7,7 +7,9 @@ namespace Swarm.Agent.Storage;
 internal sealed class ContentPins
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<Digest, int> _users = [];
+
+    // Keyed by the digest's prefix, which halves the memory. A collision only keeps another blob for longer.
+    private readonly Dictionary<ulong, int> _users = [];
 
     /// <summary>Starts a pin scope.</summary>
     /// <param name="onPinned">Called for each digest when it is pinned.</param>
@@ -19,7 +21,7 @@ internal sealed class ContentPins
     {
         lock (_gate)
         {
-            return _users.ContainsKey(digest) ? 0 : remove();
+            return _users.ContainsKey(digest.Prefix) ? 0 : remove();
         }
     }
 
@@ -34,7 +36,7 @@ internal sealed class ContentPins
     {
         lock (_gate)
         {
-            _users[digest] = _users.GetValueOrDefault(digest) + 1;
+            _users[digest.Prefix] = _users.GetValueOrDefault(digest.Prefix) + 1;
         }
     }
 
@@ -42,9 +44,9 @@ internal sealed class ContentPins
     {
         lock (_gate)
         {
-            if (--_users[digest] == 0)
+            if (--_users[digest.Prefix] == 0)
             {
-                _users.Remove(digest);
+                _users.Remove(digest.Prefix);
             }
         }
     }
