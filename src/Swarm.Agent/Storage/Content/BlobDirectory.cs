@@ -11,6 +11,7 @@ internal sealed class BlobDirectory
 {
     // Bounds the memory of an LRU scan to a few MiB, regardless of the store's size.
     private const int MaxLeastUsed = 65_536;
+    private const int RunnableFilterSize = 16_384;
     private const string Plain = "";
     private const string Runnable = ".x";
 
@@ -22,6 +23,9 @@ internal sealed class BlobDirectory
     private readonly AgentFolders _folders;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+
+    // A filter by digest that is set before an executable file is added. It spares most new blobs a lookup.
+    private readonly bool[] _mayBeRunnable = new bool[RunnableFilterSize];
     private long _files;
     private long _bytes;
 
@@ -38,6 +42,7 @@ internal sealed class BlobDirectory
             if (TryRead(file, out StoredBlob blob))
             {
                 Count(blob.SizeBytes);
+                NoteKind(blob.Digest, blob.IsRunnable);
             }
             else
             {
@@ -73,7 +78,8 @@ internal sealed class BlobDirectory
 
     /// <summary>Whether a blob has a file, intact or not.</summary>
     internal bool HasFile(Digest digest) => FileCalls.Stat(PathOf(digest, Plain), follow: false) is not null
-        || FileCalls.Stat(PathOf(digest, Runnable), follow: false) is not null;
+        || (_mayBeRunnable[digest.Prefix % RunnableFilterSize]
+            && FileCalls.Stat(PathOf(digest, Runnable), follow: false) is not null);
 
     /// <summary>Whether a file needs no hashing. Who made it writable may also have restored its time.</summary>
     internal bool IsIntact(FileStat facts, Digest digest) => !facts.IsWritable && Verified.IsIntact(facts, digest);
@@ -166,6 +172,7 @@ internal sealed class BlobDirectory
     internal string? TryAddLink(Digest digest, string source, FileStat facts)
     {
         string path = PathOf(digest, facts.IsExecutable ? Runnable : Plain);
+        NoteKind(digest, facts.IsExecutable);
         Verified.Add(facts, digest);
         if (!FileCalls.TryLink(source, path))
         {
@@ -214,6 +221,7 @@ internal sealed class BlobDirectory
     internal async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
         string path = PathOf(digest, suffix);
+        NoteKind(digest, suffix == Runnable);
         if (File.Exists(path))
         {
             return path;
@@ -310,6 +318,14 @@ internal sealed class BlobDirectory
         }
 
         return false;
+    }
+
+    private void NoteKind(Digest digest, bool isRunnable)
+    {
+        if (isRunnable)
+        {
+            _mayBeRunnable[digest.Prefix % RunnableFilterSize] = true;
+        }
     }
 
     private void Count(long sizeBytes)
