@@ -61,6 +61,27 @@ public sealed class WriteOrderTests
             File.GetLastWriteTimeUtc($"{folder}/index/x.bai") >= File.GetLastWriteTimeUtc($"{folder}/data/x.bam"));
     }
 
+    // The other files are at 2 and 4 ms in the first group, and at 3 ms in the second. The window is from 1 to 9 ms.
+    [Theory]
+    [InlineData(1, 0, 1, 4, true)]
+    [InlineData(1, 0, 1, 5, false)]
+    [InlineData(1, 0, 2, 4, false)]
+    [InlineData(1, 1, 1, 4, true)]
+    [InlineData(1, 2, 0, 1, true)]
+    [InlineData(1, 2, 0, 0, false)]
+    [InlineData(2, 2, 0, 4, false)]
+    [InlineData(2, 2, 0, 5, true)]
+    [InlineData(2, 2, 0, 10, false)]
+    public void Ordering_is_skipped_only_if_no_time_must_change(int level, int group, int rank, int ms, bool isSkipped)
+    {
+        const long Ms = 1_000_000;
+        (int, int, int, long?)[] files =
+            [(level, group, rank, ms * Ms), (1, 0, 0, 2 * Ms), (1, 0, 1, 4 * Ms), (1, 1, 0, 3 * Ms)];
+        WriteOrder order = new(new FileSharing(), new VerifiedFiles());
+
+        Assert.Equal(isSkipped, order.IsInOrder(files, new WriteWindow(Ms, 9 * Ms)));
+    }
+
     // As for an agent that is not root, whose inputs are hard links.
     [Theory]
     [InlineData(false)]

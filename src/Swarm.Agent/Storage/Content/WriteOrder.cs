@@ -46,11 +46,47 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
     /// <summary>Whether a file is large enough to be worth ordering in the store before it is linked.</summary>
     internal static bool IsLarge(long sizeBytes) => sizeBytes > SmallBytes;
 
+    /// <summary>Whether known times need no change. It is much cheaper than ordering. Null is unknown.</summary>
+    internal bool IsInOrder(IEnumerable<(int Level, int Group, int Rank, long? Nanos)> files, WriteWindow window)
+    {
+        Dictionary<(int Level, int Group, int Rank), long> ranks = [];
+        foreach ((int level, int group, int rank, long? nanos) in files)
+        {
+            if (verified.IsCoarse || nanos is not { } time || time < window.NotBefore || time > window.NotAfter
+                || (!ranks.TryAdd((level, group, rank), time) && ranks[(level, group, rank)] != time))
+            {
+                return false;
+            }
+        }
+
+        // A rank follows the previous one of its group, and the first of a group follows all lower levels.
+        (int Level, int Group) last = (int.MinValue, 0);
+        (long below, long previous, long latest) = (long.MinValue, long.MinValue, long.MinValue);
+        foreach ((int level, int group, int rank) in ranks.Keys.Order())
+        {
+            long time = ranks[(level, group, rank)];
+            below = level == last.Level ? below : latest;
+            if (time - StepNanos < (last == (level, group) ? previous : below))
+            {
+                return false;
+            }
+
+            (last, previous, latest) = ((level, group), time, Math.Max(latest, time));
+        }
+
+        return true;
+    }
+
     /// <summary>Orders files that were linked or copied from the store.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask ApplyAsync(
         IEnumerable<OrderedFile> files, WriteWindow window, CancellationToken cancellationToken)
     {
+        if (IsInOrder(files.Select(one => (one.Level, one.Group, one.Rank, one.PrivateCopy?.WrittenNanos)), window))
+        {
+            return;
+        }
+
         List<(Entry Entry, long Nanos)> copies = Order(files, window, isInStore: false, mayCopy: true);
         await FileBatch.ForAsync(
             copies.Count, (i, token) => CopyAsync(copies[i].Entry, copies[i].Nanos, token), cancellationToken);
