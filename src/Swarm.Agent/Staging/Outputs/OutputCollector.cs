@@ -70,11 +70,17 @@ internal sealed class OutputCollector(
         IReadOnlyList<OutputFile> ranked = WriteOrder.Ranked(
             [.. found.Select(one => (stored[one.File.Path] with { Path = one.Path }, one.File.Stat.WrittenNanos))]);
 
-        // Sealing changed the times. While only this workspace links to the files, they can be put in order again.
-        store.WriteOrder.Prepare(
-            ranked.Zip(found, (file, one) => new OrderedFile(one.File.Path, file.Digest, 1, 0, file.WriteOrder)),
-            WriteWindow.Since(beganNanos, time),
-            isInStore: false);
+        // Sealing changed the times of large files. While only this workspace links to them, they can be put in order.
+        WriteWindow window = WriteWindow.Since(beganNanos, time);
+        if (!store.WriteOrder.IsInOrder(
+            ranked.Zip(found, (file, one) => (1, 0, file.WriteOrder, StatusOf(one.File)?.WrittenNanos)), window))
+        {
+            store.WriteOrder.Prepare(
+                ranked.Zip(found, (file, one) => new OrderedFile(one.File.Path, file.Digest, 1, 0, file.WriteOrder)),
+                window,
+                isInStore: false);
+        }
+
         return new StoredOutputs(format.ForActiveProtocol(ranked), beganNanos) { Modes = modes };
 
         // A mounted original has been replaced by a copy since it was found.
