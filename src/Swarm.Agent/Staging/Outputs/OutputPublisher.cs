@@ -102,7 +102,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             }
 
             await PrepareFilesAsync(prepared, order, failed => current = failed, cancellationToken);
-            await OrderTimesAsync(prepared, cancellationToken);
+            Dictionary<string, FileStat> links = await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
             YieldToNewer(prepared, firing, publication);
             rights.Record(order, prepared, firing);
@@ -114,7 +114,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
                 foreach (PreparedOutput output in prepared)
                 {
                     current = output.Name;
-                    Commit(output, yielded, publication, confined, firing);
+                    Commit(output, links, yielded, publication, confined, firing);
                 }
 
                 superseded.ForEach(publication.Remove);
@@ -257,11 +257,12 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             && (store.IsLinkTo(there, digest) || await HasContentAsync(path, item.Content, cancellationToken));
     }
 
-    private async ValueTask OrderTimesAsync(List<PreparedOutput> prepared, CancellationToken cancellationToken)
+    private async ValueTask<Dictionary<string, FileStat>> OrderTimesAsync(
+        List<PreparedOutput> prepared, CancellationToken cancellationToken)
     {
         if (prepared is [{ Files: [{ Item.Window: { NotAfter: > 0 } window }, ..] }, ..])
         {
-            await store.WriteOrder.ApplyAsync(
+            return await store.WriteOrder.ApplyAsync(
                 prepared.SelectMany(output => output.Files).Where(file => !file.Item.IsDirectory).Select(file =>
                     new OrderedFile(file.Temporary ?? file.Path, DigestOf(file.Item), 1, 0, file.Item.WriteOrder)
                     {
@@ -270,6 +271,8 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
                 window,
                 cancellationToken);
         }
+
+        return [];
     }
 
     // The unchanged files that an earlier attempt of the activity published, and that this one has not made.
@@ -331,6 +334,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
 
     private void Commit(
         PreparedOutput output,
+        Dictionary<string, FileStat> links,
         IReadOnlySet<string> yielded,
         Publication publication,
         FileRights? confined,
@@ -340,7 +344,9 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         {
             foreach (PreparedOutput.Entry file in output.Files.Where(file => !file.Item.IsDirectory))
             {
-                publication.NoteCreated(Path.Combine(output.Path, file.Item.Below));
+                publication.NoteCreated(
+                    Path.Combine(output.Path, file.Item.Below),
+                    links.TryGetValue(file.Path, out FileStat link) ? link : null);
             }
 
             output.Files.Clear();

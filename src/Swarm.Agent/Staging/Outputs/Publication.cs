@@ -39,7 +39,9 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     }
 
     /// <summary>Notes a file that has appeared with its folder. The caller holds the gate.</summary>
-    internal void NoteCreated(string path) => Add(path, null);
+    /// <param name="path">Its real path.</param>
+    /// <param name="link">Its status if it is known to be a hard link, of which only the inode counts.</param>
+    internal void NoteCreated(string path, FileStat? link = null) => Add(path, null, link);
 
     /// <summary>Renames a file to its destination. The caller holds the gate.</summary>
     /// <param name="target">The destination's path below the agent's root.</param>
@@ -86,9 +88,9 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
         }
     }
 
-    private void Add(string path, string? backup)
+    private void Add(string path, string? backup, FileStat? link = null)
     {
-        _changes.Add(new Change(path, backup, FileCalls.Stat(path, follow: false)));
+        _changes.Add(new Change(path, backup, link ?? FileCalls.Stat(path, follow: false)));
         pending.Add(path, this);
     }
 

@@ -78,18 +78,28 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
     }
 
     /// <summary>Orders files that were linked or copied from the store.</summary>
+    /// <returns>The files that remain hard links, by path, with the status that they had before.</returns>
     /// <exception cref="SwarmException">The disk is full.</exception>
-    internal async ValueTask ApplyAsync(
+    internal async ValueTask<Dictionary<string, FileStat>> ApplyAsync(
         IEnumerable<OrderedFile> files, WriteWindow window, CancellationToken cancellationToken)
     {
+        Dictionary<string, FileStat> links = new(StringComparer.Ordinal);
         if (IsInOrder(files.Select(one => (one.Level, one.Group, one.Rank, one.PrivateCopy?.WrittenNanos)), window))
         {
-            return;
+            return links;
         }
 
-        List<(Entry Entry, long Nanos)> copies = Order(files, window, isInStore: false, mayCopy: true);
+        (Entry[] entries, List<(Entry Entry, long Nanos)> copies) =
+            Order(files, window, isInStore: false, mayCopy: true);
         await FileBatch.ForAsync(
             copies.Count, (i, token) => CopyAsync(copies[i].Entry, copies[i].Nanos, token), cancellationToken);
+        foreach (Entry link in entries.Where(entry => entry.Facts.Links > 1))
+        {
+            links[link.File.Path] = link.Facts;
+        }
+
+        copies.ForEach(copy => links.Remove(copy.Entry.File.Path));
+        return links;
     }
 
     /// <summary>Orders files as far as that needs no copy, so that later links to them are in order already.</summary>
@@ -132,7 +142,7 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
         }
     }
 
-    private List<(Entry Entry, long Nanos)> Order(
+    private (Entry[] Entries, List<(Entry Entry, long Nanos)> Copies) Order(
         IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore, bool mayCopy)
     {
         if (verified.IsCoarse)
@@ -144,10 +154,10 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
 
         lock (_gate)
         {
+            Entry[] entries = [.. files.Select(file => Read(file, isInStore)).OfType<Entry>()];
             Step[][][] levels =
             [
-                .. files.Select(file => Read(file, isInStore)).OfType<Entry>()
-                    .GroupBy(entry => entry.File.Level).OrderBy(level => level.Key)
+                .. entries.GroupBy(entry => entry.File.Level).OrderBy(level => level.Key)
                     .Select(level => level.GroupBy(entry => entry.File.Group).Select(StepsOf).ToArray()),
             ];
             long ceiling = Math.Max(SetFloors(levels), Math.Max(window.NotBefore, window.NotAfter));
@@ -159,7 +169,7 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
                 ceiling = level.Min(steps => steps.AsEnumerable().Reverse().Aggregate(above, pass.Settle));
             }
 
-            return pass.Copies;
+            return (entries, pass.Copies);
         }
     }
 
