@@ -8,8 +8,18 @@ internal static class FileBatch
     private const int FilesPerYield = 64;
 
     /// <summary>Calls a function for each index. After a failure, it waits for the calls that have begun.</summary>
-    internal static async ValueTask ForAsync(
-        int count, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken)
+    internal static ValueTask ForAsync(
+        int count, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken) =>
+        InLanesAsync(count, 1, work, cancellationToken);
+
+    /// <summary>The same, but the cores work far apart in the list, and so mostly in different folders.</summary>
+    internal static ValueTask ForApartAsync(
+        int count, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken) =>
+        InLanesAsync(count, Environment.ProcessorCount, work, cancellationToken);
+
+    // The list is cut into lanes, which take turns to supply the next run.
+    private static async ValueTask InLanesAsync(
+        int count, int lanes, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken)
     {
         // Neighbours tend to share a folder, which the kernel locks for each change. So a thread takes a run of them.
         int length = Math.Clamp(count / (RunsPerCore * Environment.ProcessorCount), 1, MaxRunLength);
@@ -19,7 +29,12 @@ internal static class FileBatch
             return;
         }
 
-        await Parallel.ForAsync(0, (count + length - 1) / length, cancellationToken, RunAsync);
+        int runsPerLane = ((count - 1) / (length * lanes)) + 1;
+        await Parallel.ForAsync(
+            0,
+            runsPerLane * lanes,
+            cancellationToken,
+            (turn, token) => RunAsync((turn % lanes * runsPerLane) + (turn / lanes), token));
 
         async ValueTask RunAsync(int run, CancellationToken token)
         {

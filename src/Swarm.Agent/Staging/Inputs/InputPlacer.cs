@@ -24,8 +24,8 @@ internal sealed class InputPlacer(
     private readonly Lazy<HashSet<Digest>> _keptCopies = new(() => [.. store.Copies.Digests(store.TryOpen)]);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
-    // The modification time of each private copy, by input and file; 0 if only the file system knows it.
-    private readonly long[][] _copyNanos = [.. plans.Select(files => new long[files.Count])];
+    // The modification time of each copy of a small blob, by input and file; null for all other files.
+    private readonly long?[][] _copyNanos = [.. plans.Select(files => new long?[files.Count])];
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
 
@@ -59,6 +59,7 @@ internal sealed class InputPlacer(
                 isInStore: true);
         }
 
+        await CopySmallAsync(ways, cancellationToken);
         List<StagedInput> staged = [];
         for (int i = 0; i < plans.Count; i++)
         {
@@ -142,16 +143,51 @@ internal sealed class InputPlacer(
                 Inputs[i].Ref is DataRef.Output output && graph.TryFind(output.Activity, out int by)
                 ? (ActivityDepths.Of(graph, by), by)
                 : (0, plans[i].Any(file => file.WriteOrder > 0) ? i : -1);
-            foreach ((PlannedFile file, long nanos) in plans[i].Zip(_copyNanos[i]))
+            foreach ((PlannedFile file, long? nanos) in plans[i].Zip(_copyNanos[i]))
             {
                 if (file is { Digest: { } digest, IsDirectory: false } && pathOf(file) is { } path)
                 {
                     yield return new OrderedFile(path, digest, level, group, file.WriteOrder)
                     {
                         Folder = folder,
-                        PrivateCopy = nanos == 0 ? null : (file.SizeBytes, nanos),
+                        PrivateCopy = nanos is null ? null : (file.SizeBytes, nanos.Value),
                     };
                 }
+            }
+        }
+    }
+
+    // The kernel creates one file at a time in each folder, so the small blobs of all inputs are one batch.
+    private async ValueTask CopySmallAsync(InputForm[][] ways, CancellationToken cancellationToken)
+    {
+        List<(int Input, int File)> small = [];
+        for (int input = 0; input < plans.Count; input++)
+        {
+            for (int i = 0; i < plans[input].Count; i++)
+            {
+                if (ways[input][i] is (InputForm.WritableCopy or InputForm.ReadOnlyCopy) && plans[input][i] is
+                    { Digest: not null, IsDirectory: false, Executable: false, SizeBytes: <= SmallFile.MaxBytes })
+                {
+                    _folders.Prepare(plans[input][i].Target);
+                    small.Add((input, i));
+                }
+            }
+        }
+
+        await FileBatch.ForApartAsync(small.Count, (i, _) => Copy(small[i].Input, small[i].File), cancellationToken);
+
+        ValueTask Copy(int input, int index)
+        {
+            PlannedFile file = plans[input][index];
+            try
+            {
+                _copyNanos[input][index] = store.TryCopySmall(
+                    file.Digest!.Value, workspace.PathOf(file.Target), ways[input][index] == InputForm.WritableCopy);
+                return ValueTask.CompletedTask;
+            }
+            catch (IOException failure) when (failure.HResult == AlreadyExists)
+            {
+                throw Collision(file.Target);
             }
         }
     }
@@ -168,12 +204,13 @@ internal sealed class InputPlacer(
         }
         else
         {
-            string[] targets = [.. files.Select(file => _folders.Prepare(file.Target))];
+            (string Target, Item Item)[] rest =
+            [
+                .. Enumerable.Range(0, files.Count).Where(i => _copyNanos[index][i] is null)
+                    .Select(i => (_folders.Prepare(files[i].Target), new Item(input, files[i], ways[i]))),
+            ];
             await FileBatch.ForAsync(
-                files.Count,
-                async (i, token) =>
-                    _copyNanos[index][i] = await PutAsync(targets[i], new Item(input, files[i], ways[i]), token) ?? 0,
-                cancellationToken);
+                rest.Length, (i, token) => PutAsync(rest[i].Target, rest[i].Item, token), cancellationToken);
             _mounts.AddRange(isWhole
                 ? tops.Select(top => new InputMount(top, top))
                 : files.Where((_, i) => ways[i] == InputForm.Mount).Select(MountOf));
@@ -182,7 +219,11 @@ internal sealed class InputPlacer(
         if (files.Count == 0 && input is { Ref: DataRef.Output { Path.Length: 0 }, Name.Length: > 0 })
         {
             // A renamed whole output is a folder, also when the producer wrote nothing.
-            FileCalls.TryMakeFolder(SafePath.Prepare(workspace.WorkingDir, input.Name));
+            string folder = SafePath.Prepare(workspace.WorkingDir, input.Name);
+            if (!FileCalls.TryMakeFolder(folder) && !Directory.Exists(folder))
+            {
+                throw Collision(input.Name);
+            }
         }
 
         if (FiredVersions.Covers(workspace.Order.Graph, input.Ref))
@@ -243,39 +284,23 @@ internal sealed class InputPlacer(
         }
     }
 
-    private static SwarmException Collision(PlannedFile file) => new(
+    private static SwarmException Collision(string target) => new(
         ErrorCode.BadReference,
-        $"two inputs provide '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
+        $"two inputs provide '{Printable.Of(target)}'; give one another name with .As(\"name\")");
 
-    /// <returns>The modification time of a private copy, if that is known.</returns>
-    private async ValueTask<long?> PutAsync(string target, Item item, CancellationToken cancellationToken)
+    private async ValueTask PutAsync(string target, Item item, CancellationToken cancellationToken)
     {
         (_, PlannedFile file, InputForm way) = item;
-        bool isCopy = !file.IsDirectory && way is (InputForm.WritableCopy or InputForm.ReadOnlyCopy);
-        try
-        {
-            // Most files take this path, which needs no lookup of the target.
-            if (isCopy && file is { Digest: { } small, Executable: false, SizeBytes: <= SmallFile.MaxBytes }
-                && store.TryCopySmall(small, target, way == InputForm.WritableCopy) is { } nanos)
-            {
-                return nanos;
-            }
-        }
-        catch (IOException failure) when (failure.HResult == AlreadyExists)
-        {
-            throw Collision(file);
-        }
-
         if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
-            throw Collision(file);
+            throw Collision(file.Target);
         }
 
         if (file.IsDirectory)
         {
             FileCalls.TryMakeFolder(target);
         }
-        else if (isCopy)
+        else if (way is InputForm.WritableCopy or InputForm.ReadOnlyCopy)
         {
             try
             {
@@ -301,8 +326,6 @@ internal sealed class InputPlacer(
         {
             File.CreateSymbolicLink(target, file.LocalPath!);
         }
-
-        return null;
     }
 
     private async ValueTask CopyAsync(
