@@ -16,6 +16,7 @@ internal static class FileCalls
     private const uint BasicFields = 0x7ff;
     private const int StatusSizeBytes = 256;
     private const long UtimeOmit = (1 << 30) - 2;
+    private const long UtimeNow = (1 << 30) - 1;
     private const nuint CloneRequest = 0x40049409;
 
     /// <summary>The status of a path; null if it does not exist.</summary>
@@ -155,6 +156,10 @@ internal static class FileCalls
     /// <summary>The same for an open file, which spares the lookup of its path.</summary>
     internal static bool TrySetWriteTime(int descriptor, long nanos) => SetTimes(descriptor, WriteTimeOf(nanos)) == 0;
 
+    /// <summary>Sets a file's modification time, and its access time to now; false when that is refused.</summary>
+    internal static bool TrySetWriteTimeAndTouch(string path, long nanos) =>
+        SetTimes(CurrentFolder, path, WriteTimeOf(nanos, UtimeNow), NoFollow) == 0;
+
     /// <summary>Whether this process may write to a file.</summary>
     internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
 
@@ -170,7 +175,8 @@ internal static class FileCalls
     /// <summary>Whether this process may read a file.</summary>
     internal static bool MayRead(string path) => Libc.Access(path, ReadAccess) == 0;
 
-    private static long[] WriteTimeOf(long nanos) => [0, UtimeOmit, nanos / 1_000_000_000, nanos % 1_000_000_000];
+    private static long[] WriteTimeOf(long nanos, long access = UtimeOmit) =>
+        [0, access, nanos / 1_000_000_000, nanos % 1_000_000_000];
 
     private static long Nanoseconds(ReadOnlySpan<byte> stamp) =>
         (BinaryPrimitives.ReadInt64LittleEndian(stamp) * 1_000_000_000)

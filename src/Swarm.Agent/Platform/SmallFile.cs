@@ -15,6 +15,9 @@ internal sealed class SmallFile : IDisposable
     // O_WRONLY | O_CREAT | O_EXCL
     private const int CreateNew = 0xc1;
 
+    // O_NOATIME
+    private const int NoAccessTime = 0x40000;
+
     private readonly byte[] _buffer;
     private readonly int _sizeBytes;
 
@@ -23,9 +26,11 @@ internal sealed class SmallFile : IDisposable
     internal ReadOnlySpan<byte> Content => _buffer.AsSpan(0, _sizeBytes);
 
     /// <summary>Reads a file; null if it is not small, has another size, or cannot be read.</summary>
-    internal static SmallFile? TryRead(string path, long sizeBytes)
+    /// <remarks>Keeping the access time saves a write of the inode. Only the file's owner may ask for that.</remarks>
+    internal static SmallFile? TryRead(string path, long sizeBytes, bool keepsAccessTime = false)
     {
-        int file = sizeBytes > MaxBytes ? -1 : Libc.Open(path, Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking);
+        int flags = Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking | (keepsAccessTime ? NoAccessTime : 0);
+        int file = sizeBytes > MaxBytes ? -1 : Libc.Open(path, flags);
         if (file < 0)
         {
             return null;

@@ -480,8 +480,8 @@ internal sealed class DiskContentStore : IContentStore
 
         // The kernel's file clock ticks in milliseconds. Moving the time back first makes every later write show.
         facts = facts with { WrittenNanos = facts.WrittenNanos - _blobs.Verified.ResolutionNanos };
-        using SmallFile? file =
-            FileCalls.TrySetWriteTime(path, facts.WrittenNanos) ? SmallFile.TryRead(path, facts.SizeBytes) : null;
+        using SmallFile? file = FileCalls.TrySetWriteTimeAndTouch(path, facts.WrittenNanos)
+            ? SmallFile.TryRead(path, facts.SizeBytes, keepsAccessTime: true) : null;
         return file is null ? null : (Digest.Of(file.Content), facts);
     }
 
