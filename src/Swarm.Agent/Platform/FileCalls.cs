@@ -112,6 +112,9 @@ internal static class FileCalls
     /// <summary>Removes a file; false if it does not exist or cannot be removed.</summary>
     internal static bool TryDelete(string path) => Unlink(path) == 0;
 
+    /// <summary>The same for a name in an open folder, which spares the lookup of the folder's path.</summary>
+    internal static bool TryDelete(int folder, string name) => Unlink(folder, name, 0) == 0;
+
     /// <summary>Sets the permissions of a file or folder, following links.</summary>
     /// <exception cref="IOException">They cannot be set.</exception>
     internal static void SetMode(string path, ushort mode)
@@ -215,6 +218,9 @@ internal static class FileCalls
 
     [DllImport("libc", EntryPoint = "unlink", SetLastError = true)]
     private static extern int Unlink([MarshalAs(UnmanagedType.LPUTF8Str)] string path);
+
+    [DllImport("libc", EntryPoint = "unlinkat")]
+    private static extern int Unlink(int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string name, int flags);
 
     [DllImport("libc", EntryPoint = "chmod", SetLastError = true)]
     private static extern int ChangeMode([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint mode);

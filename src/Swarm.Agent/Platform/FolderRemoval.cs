@@ -7,6 +7,7 @@ namespace Swarm.Agent.Platform;
 internal static class FolderRemoval
 {
     private const int MinParallelFolders = 4;
+    private const int MinEntriesToOpen = 16;
     private const int MaxDepth = 32;
 
     private static readonly ParallelOptions s_allCores = new() { MaxDegreeOfParallelism = Environment.ProcessorCount };
@@ -44,7 +45,7 @@ internal static class FolderRemoval
         List<string> left;
         try
         {
-            left = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !FileCalls.TryDelete(entry))];
+            left = DeleteFiles(folder);
         }
         catch (Exception refused) when (refused is UnauthorizedAccessException or IOException)
         {
@@ -61,6 +62,33 @@ internal static class FolderRemoval
         }
 
         return FileCalls.TryRemoveEmpty(folder);
+    }
+
+    // Returns the entries that remain.
+    private static List<string> DeleteFiles(string folder)
+    {
+        List<string> left = [];
+        (int count, int open) = (0, -1);
+        try
+        {
+            foreach (string entry in Directory.EnumerateFileSystemEntries(folder))
+            {
+                open = ++count == MinEntriesToOpen ? Libc.Open(folder, Libc.PathOnly | Libc.CloseOnExec) : open;
+                if (!(open < 0 ? FileCalls.TryDelete(entry) : FileCalls.TryDelete(open, Path.GetFileName(entry))))
+                {
+                    left.Add(entry);
+                }
+            }
+
+            return left;
+        }
+        finally
+        {
+            if (open >= 0)
+            {
+                _ = Libc.Close(open);
+            }
+        }
     }
 
     private static bool ForceRemove(string folder)
