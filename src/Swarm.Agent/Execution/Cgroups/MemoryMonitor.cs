@@ -22,6 +22,9 @@ internal sealed class MemoryMonitor : IDisposable
     // Shared by all runners in this process, so that one does not treat another's program as an orphan.
     private static readonly ConcurrentDictionary<int, bool> s_known = new();
 
+    // The agent's peak only grows, so a figure below an earlier reading needs no system call.
+    private static long s_ownPeakBytes;
+
     private readonly ConcurrentDictionary<int, Watched> _programs = new();
     private readonly ITimer _timer;
     private readonly Lock _gate = new();
@@ -86,7 +89,8 @@ internal sealed class MemoryMonitor : IDisposable
 
     /// <summary>A program's peak, from the kernel's figure and the sampled one.</summary>
     internal static long PeakOf(long reportedBytes, long sampledBytes) =>
-        reportedBytes > ProgramExit.OwnPeakBytes() ? Math.Max(reportedBytes, sampledBytes) : sampledBytes;
+        reportedBytes > s_ownPeakBytes && reportedBytes > (s_ownPeakBytes = ProgramExit.OwnPeakBytes())
+            ? Math.Max(reportedBytes, sampledBytes) : sampledBytes;
 
     /// <summary>The resident memory of a process tree.</summary>
     internal static long HeldBy(int pid) => HeldBy(pid, MaxDepth, ResidentOf);

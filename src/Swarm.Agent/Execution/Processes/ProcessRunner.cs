@@ -349,10 +349,15 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
     // The group was killed when its leader exited, but members may take a moment to disappear. Usually there are none.
     private async Task WaitForGroupExitAsync(int group)
     {
-        // A sandbox's init process lingers while the kernel unmounts. It is this agent's child by then, and reaping it
-        // is faster than scanning all processes.
-        for (int fastPoll = 0; fastPoll < MaxFastPolls && Libc.SignalGroup(group, 0); fastPoll++)
+        for (int fastPoll = 0; fastPoll < MaxFastPolls; fastPoll++)
         {
+            if (!Libc.SignalGroup(group, 0))
+            {
+                return;
+            }
+
+            // A sandbox's init process lingers while the kernel unmounts. It is this agent's child by then, and reaping
+            // it is faster than scanning all processes.
             if (Libc.WaitPid(-group, out _, Libc.DoNotWait) <= 0)
             {
                 await Task.Delay(s_fastPollInterval, time, CancellationToken.None);
