@@ -64,16 +64,17 @@ internal sealed class LaneSchedule
     internal void Take(int milliCores, long runMicros)
     {
         int lanes = LanesFor(milliCores);
-        if (lanes == 1)
+        long end = _free[lanes - 1]
+            + (lanes == 1 ? (long)(runMicros * (double)milliCores / _milliCoresPerLane) : runMicros);
+
+        // The other lanes are in order, so those that are free sooner only move to the front.
+        int next = lanes;
+        for (; next < _free.Length && _free[next] < end; next++)
         {
-            _free[0] += (long)(runMicros * (double)milliCores / _milliCoresPerLane);
-        }
-        else
-        {
-            Array.Fill(_free, _free[lanes - 1] + runMicros, 0, lanes);
+            _free[next - lanes] = _free[next];
         }
 
-        Array.Sort(_free);
+        _free.AsSpan(next - lanes, lanes).Fill(end);
     }
 
     private int LanesFor(int milliCores) =>

@@ -53,8 +53,9 @@ internal sealed partial class LocalRunQueue(
     private long PrefetchMilliCores =>
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
-    private IEnumerable<Run> OnOwnCores =>
-        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, IsOnOwnCores: true });
+    // The search ends at the last started run, which is usually ahead of a long queue.
+    private IEnumerable<Run> OnOwnCores => _runs.Values.Where(run => run.State != ActivityState.Assigned)
+        .Take(_runs.Count - _queue.Count).Where(run => run.IsOnOwnCores);
 
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
 
