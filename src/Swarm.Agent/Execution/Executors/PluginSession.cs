@@ -193,14 +193,23 @@ internal sealed class PluginSession
             request.FetchCheckpoint,
             _progress.Repeat,
             running.Token);
-        Task? hashing = _growing?.FollowAsync(_attempt.Services.Time, running.Token);
-        Task following = Task.WhenAll(saving ?? Task.CompletedTask, hashing ?? Task.CompletedTask);
+        Task? hashing = null;
         try
         {
-            return await RunInTimeAsync(request, cancellationToken);
+            Task<PluginOutcome?> run = RunInTimeAsync(request, cancellationToken).AsTask();
+            if (_growing is { } growing)
+            {
+                // Stopping a follower takes two thread switches, during which the core of a short program is idle.
+                await ((Task)run).WaitAsync(GrowingOutputs.MinPause, _attempt.Services.Time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                hashing = run.IsCompleted ? null : growing.FollowAsync(_attempt.Services.Time, running.Token);
+            }
+
+            return await run;
         }
         finally
         {
+            Task following = Task.WhenAll(saving ?? Task.CompletedTask, hashing ?? Task.CompletedTask);
             await running.CancelAsync();
             await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await (following.IsFaulted ? following : Task.CompletedTask);

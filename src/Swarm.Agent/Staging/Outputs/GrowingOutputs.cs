@@ -25,7 +25,6 @@ internal sealed class GrowingOutputs(Workspace workspace, DiskContentStore store
     private const int MaxEntries = 128;
     private const int MaxChunksPerTurn = 64;
 
-    private static readonly TimeSpan s_minPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_maxPause = TimeSpan.FromSeconds(3);
 
     // The programs need the cores too.
@@ -36,6 +35,9 @@ internal sealed class GrowingOutputs(Workspace workspace, DiskContentStore store
     private Dictionary<ulong, long> _sizes = [];
     private ConcurrentDictionary<ulong, PrefixHash>? _prefixes;
     private bool _isBehind;
+
+    /// <summary>The shortest time between two looks. A program that ends sooner is not worth following.</summary>
+    internal static TimeSpan MinPause { get; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>What has been hashed of each output, by inode.</summary>
     internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
@@ -53,13 +55,14 @@ internal sealed class GrowingOutputs(Workspace workspace, DiskContentStore store
         }
     }
 
-    /// <summary>Fills <see cref="HashedPrefixes"/> until it is canceled.</summary>
+    /// <summary>Fills <see cref="HashedPrefixes"/> until it is canceled. The first look is at once.</summary>
     internal async Task FollowAsync(TimeProvider time, CancellationToken cancellationToken)
     {
-        TimeSpan pause = s_minPause;
+        TimeSpan pause = MinPause;
+        _isBehind = true;
         while (true)
         {
-            // Most programs end during the first pause, and an exception for each would be costly.
+            // An exception at the end of each program would be costly.
             await Task.Delay(_isBehind ? TimeSpan.Zero : pause, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             if (cancellationToken.IsCancellationRequested)
@@ -67,7 +70,7 @@ internal sealed class GrowingOutputs(Workspace workspace, DiskContentStore store
                 return;
             }
 
-            pause = await AdvanceAsync(cancellationToken) ? s_minPause : pause < s_maxPause ? 2 * pause : pause;
+            pause = await AdvanceAsync(cancellationToken) ? MinPause : pause < s_maxPause ? 2 * pause : pause;
         }
     }
 
