@@ -97,6 +97,22 @@ public sealed class GrowingOutputTests : IAsyncLifetime
         Assert.Empty(Copies);
     }
 
+    [Fact]
+    public async Task The_copy_is_given_up_when_the_outputs_need_its_room()
+    {
+        await GrowAsync("d/f", 4 * MiB, MiB);
+        Assert.Single(Copies);
+        using (FileStream sparse = File.Create(_workspace.PathOf("a.bam")))
+        {
+            sparse.SetLength(DiskFailure.FreeBytes(_workspace.Root));
+        }
+
+        await _growing.AdvanceAsync(default);
+
+        Assert.Empty(Copies);
+        Assert.Equal(5 * MiB, HashedBytes);
+    }
+
     [Theory]
     [InlineData("a.bam", MiB + 1, 5 * MiB)]
     [InlineData("a.bam", 0, 0)]
