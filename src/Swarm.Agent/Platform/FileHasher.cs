@@ -11,6 +11,7 @@ internal static class FileHasher
     private const int ChunkSizeBytes = PrefixHash.ChunkSizeBytes;
     private const int SmallSizeBytes = 128 * 1024;
     private const int MaxPasses = 3;
+    private const int MaxComparedParts = 4;
 
     private static readonly SemaphoreSlim s_slots = new(Environment.ProcessorCount);
 
@@ -68,7 +69,7 @@ internal static class FileHasher
         }
 
         (DigestBuilder hash, long start) = prefix is null
-            ? (new DigestBuilder(), 0) : prefix.Resume(await ReadAsync(file, 0, prefix.Matches, cancellationToken));
+            ? (new DigestBuilder(), 0) : prefix.Resume(await CountMatchingAsync(file, prefix, cancellationToken));
         using (hash)
         {
             long length = await ReadAsync(file, start, Append, cancellationToken);
@@ -80,6 +81,16 @@ internal static class FileHasher
             hash.Append(chunk);
             return true;
         }
+    }
+
+    // Unlike hashing, the comparison can be divided among the cores.
+    private static async Task<long> CountMatchingAsync(SafeFileHandle file, PrefixHash prefix, CancellationToken token)
+    {
+        int parts = Math.Min(Environment.ProcessorCount, MaxComparedParts);
+        long StartOf(int part) => prefix.SizeBytes / ChunkSizeBytes * part / parts * ChunkSizeBytes;
+        long[] reached = await Task.WhenAll(Enumerable.Range(0, parts).Select(part => ReadAsync(
+            file, StartOf(part), (at, chunk) => at < StartOf(part + 1) && prefix.Matches(at, chunk), token)));
+        return reached.Where((end, part) => end < StartOf(part + 1)).FirstOrDefault(prefix.SizeBytes);
     }
 
     // Returns the offset of the first chunk that is not accepted, or the length of the file.

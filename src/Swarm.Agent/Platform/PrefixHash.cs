@@ -44,7 +44,7 @@ internal sealed class PrefixHash(IChunkMac mac, EarlyCopy? copy = null) : IDispo
         Copy = null;
     }
 
-    /// <summary>Whether a chunk is the one that was hashed at an offset.</summary>
+    /// <summary>Whether a chunk is the one that was hashed at an offset. Threads may ask at once.</summary>
     internal bool Matches(long offset, ReadOnlySpan<byte> chunk) => offset < SizeBytes
         && (int)(offset / ChunkSizeBytes) is var index && _tags[index] == mac.TagOf(index, chunk);
 
@@ -62,7 +62,6 @@ internal sealed class PrefixHash(IChunkMac mac, EarlyCopy? copy = null) : IDispo
     public void Dispose()
     {
         DropCopy();
-        mac.Dispose();
         _hash.Dispose();
         _states.ForEach(state => state.Dispose());
     }

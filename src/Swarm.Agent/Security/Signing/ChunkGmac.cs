@@ -11,9 +11,7 @@ internal sealed class ChunkGmac : IChunkMac
     private const int TagSizeBytes = 16;
     private const int NonceSizeBytes = 12;
 
-    private readonly AesGcm _mac = new(RandomNumberGenerator.GetBytes(16), TagSizeBytes);
-
-    public void Dispose() => _mac.Dispose();
+    private readonly byte[] _key = RandomNumberGenerator.GetBytes(16);
 
     public UInt128 TagOf(int index, ReadOnlySpan<byte> chunk)
     {
@@ -21,7 +19,8 @@ internal sealed class ChunkGmac : IChunkMac
         Span<byte> tag = stackalloc byte[TagSizeBytes];
         nonce.Clear();
         BinaryPrimitives.WriteInt32LittleEndian(nonce, index);
-        _mac.Encrypt(nonce, [], [], tag, chunk);
+        using AesGcm mac = new(_key, TagSizeBytes);
+        mac.Encrypt(nonce, [], [], tag, chunk);
         return BinaryPrimitives.ReadUInt128LittleEndian(tag);
     }
 }
