@@ -37,7 +37,7 @@ internal sealed class NoticeListener : IDisposable
             return null;
         }
 
-        await using NetworkStream stream = new(caller);
+        await using BufferedStream stream = new(new NetworkStream(caller));
         return await CampaignNotice.ReadAsync(stream, CancellationToken.None);
     }
 

@@ -11,6 +11,7 @@ namespace Swarm.Sdk.Wire;
 internal sealed record DispatchRecord
 {
     private const int MaxRecords = 1000;
+    private const int WritesPerListing = 100;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>See <see cref="InputPaths"/>.</summary>
@@ -106,15 +107,15 @@ internal sealed record DispatchRecord
         try
         {
             CreatePrivate(AgentLocator.Default.StateRoot);
-            FileInfo[] all = CreatePrivate(Folder).GetFiles();
+            DirectoryInfo folder = CreatePrivate(Folder);
 
             // Another download may read the record meanwhile, and must find the inputs in it.
             string part = Path.Combine(Folder, Path.GetRandomFileName());
             File.WriteAllBytes(part, JsonSerializer.SerializeToUtf8Bytes(make(), DispatchJson.Default.DispatchRecord));
             File.Move(part, FileOf(campaign), overwrite: true);
 
-            // Sorting reads the time of each file, so it is done seldom.
-            if (all.Length >= 2 * MaxRecords)
+            // A listing reads the status of each file, which takes longer than a short campaign.
+            if (Random.Shared.Next(WritesPerListing) == 0 && folder.GetFiles() is { Length: >= 2 * MaxRecords } all)
             {
                 Array.ForEach([.. all.OrderBy(one => one.LastWriteTimeUtc).SkipLast(MaxRecords)], old => old.Delete());
             }

@@ -11,6 +11,7 @@ internal static class CampaignSelector
 {
     private const int MinPrefix = 4;
     private const int MinCopiedPrefix = 6;
+    private const int GeneratedLength = 32;
     private const int GeneratedIdLength = 32;
 
     // The search blocks the event loop, and a campaign may have a million activities.
@@ -80,7 +81,7 @@ internal static class CampaignSelector
     internal static void RequireNewId(CoreQueries queries, CampaignId id, CampaignOwner caller)
     {
         CampaignHeader? meant = id.Text == "last" ? MeantBy(queries, id.Text, caller)
-            : id.Text.Length < MinCopiedPrefix || !id.Text.All(char.IsAsciiHexDigit) ? null
+            : id.Text.Length is < MinCopiedPrefix or >= GeneratedLength || !id.Text.All(char.IsAsciiHexDigit) ? null
             : BegunBy(queries.Headers, id.Text).Take(MaxCompared)
                 .FirstOrDefault(one => one.Id != id && Guid.TryParseExact(one.Id.Text, "N", out _));
         if (meant is not null || id.Text == "last")
