@@ -27,6 +27,25 @@ public sealed class LauncherGuardTests
     public async Task Other_launches_go_on(string line, string output) => Assert.Equal(output, await RunAsync(line));
 
     [Fact]
+    public void An_isolated_program_gets_its_slots_in_a_folder_that_it_sees()
+    {
+        using TempFolder folder = new();
+        string shown = Directory.CreateDirectory(folder.Below("workspace")).FullName;
+        ProcessSpec step = new()
+        {
+            FileName = "mpirun",
+            WorkingDirectory = shown,
+            Environment = new Dictionary<string, string>(),
+        };
+
+        IReadOnlyDictionary<string, string> variables = LauncherGuard.ForIsolated(step, 3, shown).Environment;
+
+        Assert.Equal(shown, Path.GetDirectoryName(variables["HYDRA_HOST_FILE"]));
+        Assert.Equal("localhost:3\n", File.ReadAllText(variables["HYDRA_HOST_FILE"]));
+        Assert.Equal("3", variables["OMPI_MCA_orte_set_default_slots"]);
+    }
+
+    [Fact]
     public void A_worker_outside_a_job_has_no_guard() => Assert.Null(LauncherGuard.Of("/", _ => null));
 
     private static async Task<string> RunAsync(string line)

@@ -60,6 +60,17 @@ internal static class MpiRanks
 
         """;
 
+    /// <summary>The variables that give Open MPI's <c>mpirun</c> a number of slots on its own host.</summary>
+    /// <remarks>
+    /// It would start one rank on each core of the node, and bind the ranks of all steps to the same cores. Its
+    /// version 5 has the names with PRTE.
+    /// </remarks>
+    internal static (string Name, string Value)[] OpenMpiSlots(string count) =>
+    [
+        ("OMPI_MCA_orte_set_default_slots", count), ("PRTE_MCA_prte_set_default_slots", count),
+        ("OMPI_MCA_hwloc_base_binding_policy", "none"), ("PRTE_MCA_hwloc_default_binding_policy", "none"),
+    ];
+
     /// <summary>The variables by which launchers place a rank, and configure its library and interconnect.</summary>
     internal static IEnumerable<string> VariablesOf(ActivitySpec spec) => !HasLauncher(spec) ? [] :
     [

@@ -53,6 +53,48 @@ internal sealed class LauncherGuard(string folder, string job)
         throw new SwarmException(ErrorCode.CannotStart, Remedy);
     }
 
+    /// <summary>Gives the slots to a program in a sandbox or container, which cannot reach Slurm.</summary>
+    /// <param name="process">The program.</param>
+    /// <param name="cores">The cores of its step.</param>
+    /// <param name="shown">A folder that it can read but not write. It does not see the guard's own.</param>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal static ProcessSpec ForIsolated(ProcessSpec process, int cores, string shown)
+    {
+        // The file ends with its attempt, so it need not be durable.
+        string hosts = Path.Combine(shown, $"hosts-{cores}");
+        try
+        {
+            lock (s_writing)
+            {
+                if (!File.Exists(hosts))
+                {
+                    File.WriteAllText(hosts, HostsOf(cores));
+                }
+            }
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, hosts);
+        }
+
+        return process with { Environment = WithSlots(process, cores, hosts) };
+    }
+
+    private static string HostsOf(int cores) => $"localhost:{cores}\n";
+
+    // Without a host file, MPICH would start one rank.
+    private static Dictionary<string, string> WithSlots(ProcessSpec process, int cores, string hosts)
+    {
+        Dictionary<string, string> variables = new(process.Environment);
+        variables.TryAdd("HYDRA_HOST_FILE", hosts);
+        foreach ((string name, string value) in MpiRanks.OpenMpiSlots($"{cores}"))
+        {
+            variables.TryAdd(name, value);
+        }
+
+        return variables;
+    }
+
     // Steps share the files, because only functions with equal variables share a warm host.
     private static string Write(string path, string text)
     {
@@ -70,22 +112,14 @@ internal sealed class LauncherGuard(string folder, string job)
 
     private Dictionary<string, string> VariablesOf(ProcessSpec process, int cores, string mark)
     {
-        // With the id, srun submits no job. With the overlap, it does not wait for the cores of the worker's own task.
-        Dictionary<string, string> variables = new(process.Environment)
-        {
-            ["SLURM_JOB_ID"] = job,
-            ["SLURM_OVERLAP"] = "1",
-            ["SLURM_PROLOG"] = Write(Path.Combine(folder, "srun-prolog"), Prolog),
-            [MarkVariable] = mark,
-        };
+        string hosts = Write(Path.Combine(folder, $"hosts-{cores}"), HostsOf(cores));
+        Dictionary<string, string> variables = WithSlots(process, cores, hosts);
 
-        // MPICH would start one rank. Open MPI would start one on each core of the node, and bind the ranks of all
-        // steps to the same cores. Its version 5 has the names with PRTE.
-        variables.TryAdd("HYDRA_HOST_FILE", Write(Path.Combine(folder, $"hosts-{cores}"), $"localhost:{cores}\n"));
-        variables.TryAdd("OMPI_MCA_orte_set_default_slots", $"{cores}");
-        variables.TryAdd("PRTE_MCA_prte_set_default_slots", $"{cores}");
-        variables.TryAdd("OMPI_MCA_hwloc_base_binding_policy", "none");
-        variables.TryAdd("PRTE_MCA_hwloc_default_binding_policy", "none");
+        // With the id, srun submits no job. With the overlap, it does not wait for the cores of the worker's own task.
+        variables["SLURM_JOB_ID"] = job;
+        variables["SLURM_OVERLAP"] = "1";
+        variables["SLURM_PROLOG"] = Write(Path.Combine(folder, "srun-prolog"), Prolog);
+        variables[MarkVariable] = mark;
         return variables;
     }
 }

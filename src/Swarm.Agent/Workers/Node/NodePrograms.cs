@@ -180,11 +180,15 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
             ActivitySpec spec = workspace.Order.Spec;
             ValueTask<ProcessResult> Run(ProcessSpec process) => programs.RunAsync(process, any.Token);
 
-            // A sandbox or a container reaches neither Slurm nor the guard's files.
-            return node.Variables.Launchers is { } guard && !programs.IsSandboxed
-                && !EnvironmentOptions.HasContainer(spec)
-                    ? await guard.RunAsync(ProcessOf(order), Math.Max(1, (int)spec.Resources.Cores), Run)
-                    : await Run(ProcessOf(order));
+            if (node.Variables.Launchers is not { } guard)
+            {
+                return await Run(ProcessOf(order));
+            }
+
+            int cores = Math.Max(1, (int)spec.Resources.Cores);
+            return programs.IsSandboxed || EnvironmentOptions.HasContainer(spec)
+                ? await Run(LauncherGuard.ForIsolated(ProcessOf(order), cores, workspace.Root))
+                : await guard.RunAsync(ProcessOf(order), cores, Run);
         }
         catch (OperationCanceledException) when (node.Leaving.IsCancellationRequested)
         {
