@@ -21,11 +21,14 @@ internal static partial class MpiLaunch
     /// <summary>The command that makes any Open MPI abort, by requesting a component that does not exist.</summary>
     internal const string StopOpenMpi = $"export OMPI_MCA_pml={Mark}";
 
+    /// <summary>The command that makes MPICH abort, unless it has <c>PMI_FD</c> or PMIx.</summary>
+    internal const string StopMpich = $"export PMI_PORT={Mark}";
+
     // Most libraries print this value when they abort.
     private const string Mark = "swarm-wrong-mpi-launcher";
 
     // Without PMI_FD or PMIx, MPICH takes this as its launcher's address, and aborts because it has no colon.
-    private const string GuardMpich = $"export PMI_PORT={Mark}\n";
+    private const string GuardMpich = $"{StopMpich}\n";
 
     // The site's default holds unless it is none. PMI-2 needs no library on the nodes.
     private const string ChoosePmi = """

@@ -53,7 +53,7 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
         }
     }
 
-    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "srun", "mpicc.mpich", "mpirun.openmpi", "apptainer")]
+    [RequiresTool("slurmctld", "slurmd", "munged", "srun", "mpicc.mpich", "mpirun.openmpi", "apptainer", "bwrap")]
     public async Task MPICH_runs_as_one_program_or_fails_with_the_remedy()
     {
         using TempFolder folder = new();
@@ -69,6 +69,10 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
         }
 
         await CheckAsync(Job("") with { Arguments = ["sh", "-c", $"srun {program}"] }, [""], []);
+        File.Copy(program, Path.Combine(_site.Root, "sum"));
+        ActivitySpec sandboxed = Job("./sum", ("sandbox", "yes")).Reads("beta://sum");
+        await CheckAsync(sandboxed, [], ["srun --mpi=pmi2"]);
+        await CheckAsync(sandboxed with { Arguments = ["mpirun.mpich", "./sum"] }, [""], []);
         Assert.Equal(
             string.Concat(Enumerable.Repeat("1 ranks, sum 0\n", 4)),
             await RunAsync(_site, Under("srun", Job(program, ("mpi", "no")))));
@@ -88,6 +92,8 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
             ["srun --mpi=pmix", OpenMpiRun],
             ["srun", "srun --mpi=pmi2", "mpirun.mpich", "mpirun.mpich -launcher fork -hosts localhost -n 4"]);
         await CheckAsync(Job("./sum", ("sandbox", "yes")).Reads("alpha://sum"), [], ["srun --mpi=pmix", OpenMpiRun]);
+        ActivitySpec inside = Job("", ("sandbox", "yes")).Reads("alpha://sum");
+        await CheckAsync(inside with { Arguments = ["sh", "-c", $"{OpenMpiRun} ./sum"] }, [""], []);
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "srun", "mpirun.mpich", "mpirun.openmpi")]

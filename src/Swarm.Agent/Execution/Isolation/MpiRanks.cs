@@ -1,10 +1,12 @@
+using System.Globalization;
 using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
 
 /// <summary>
 /// Connects an MPI rank in a container to its launcher and to the other ranks. A rank that does not find its launcher
-/// runs as rank 0 of 1, and reports no error.
+/// runs as rank 0 of 1, and reports no error. Also keeps an <c>mpirun</c> inside a job's sandbox or container on its
+/// node.
 /// </summary>
 internal static class MpiRanks
 {
@@ -60,6 +62,18 @@ internal static class MpiRanks
 
         """;
 
+    private const string StopRanks = $$"""
+        [ "${PMIX_RANK:-0}" = 0 ] || {{MpiLaunch.StopOpenMpi}}
+        [ "${PMI_SIZE:-1}" = 1 ] || { unset PMI_FD; {{MpiLaunch.StopMpich}}; }
+
+        """;
+
+    private static readonly string[] s_rankVariables =
+    [
+        "PMI_*", "PMIX_*", "OMPI_*", "PRTE_*", "I_MPI_*", "HYDI_*", "MPI_LOCAL*", "MPIR_CVAR_*", "MPICH_*", "PALS_*",
+        "SLINGSHOT_*", "UCX_*",
+    ];
+
     /// <summary>The variables that give Open MPI's <c>mpirun</c> a number of slots on its own host.</summary>
     /// <remarks>
     /// It would start one rank on each core of the node, and bind the ranks of all steps to the same cores. Its
@@ -72,21 +86,18 @@ internal static class MpiRanks
     ];
 
     /// <summary>The variables by which launchers place a rank, and configure its library and interconnect.</summary>
-    internal static IEnumerable<string> VariablesOf(ActivitySpec spec) => !HasLauncher(spec) ? [] :
-    [
-        "PMI_*", "PMIX_*", "OMPI_*", "PRTE_*", "I_MPI_*", "HYDI_*", "MPI_LOCAL*", "MPIR_CVAR_*", "MPICH_*", "PALS_*",
-        "SLINGSHOT_*", "UCX_*",
-    ];
+    internal static IEnumerable<string> VariablesOf(ActivitySpec spec) =>
+        !HasLauncher(spec) ? LocalLaunchOf(spec).Select(one => one.Name) : s_rankVariables;
 
     /// <summary>The lines that begin the enclosure script of a job in a container.</summary>
     /// <remarks>An agent that requires isolation shares nothing, so its ranks must talk over TCP.</remarks>
-    internal static string ScriptOf(ActivitySpec spec, bool requiresIsolation) => !HasLauncher(spec) ? ""
+    internal static string ScriptOf(ActivitySpec spec, bool requiresIsolation) => !HasLauncher(spec) ? ExportsOf(spec)
         : MoveDescriptor + (MpiLaunch.IsEnabled(spec.Options) ? RequirePmix : "")
             + (requiresIsolation ? AvoidSharedMemory : ShareNode + HideTerminal);
 
-    /// <summary>The same for a sandbox, which has no network to reach a PMIx server.</summary>
-    internal static string SandboxScriptOf(ActivitySpec spec) => HasLauncher(spec) && MpiLaunch.IsEnabled(spec.Options)
-        ? $"[ \"${{PMIX_RANK:-0}}\" = 0 ] || {MpiLaunch.StopOpenMpi}\n" : "";
+    /// <summary>The same for a sandbox. Ranks in several of them cannot reach each other, so they abort.</summary>
+    internal static string SandboxScriptOf(ActivitySpec spec) => !HasLauncher(spec) ? ExportsOf(spec)
+        : MpiLaunch.IsEnabled(spec.Options) ? StopRanks : "";
 
     /// <summary>Shell words for a runtime's options, which are empty unless the container shares the node.</summary>
     /// <param name="options">Its options for that.</param>
@@ -94,5 +105,30 @@ internal static class MpiRanks
     internal static string OptionsOf(string options, string mount) =>
         $"${{{SharesNode}:+{options} ${{PMIX_SERVER_TMPDIR:+{mount} \"$PMIX_SERVER_TMPDIR:$PMIX_SERVER_TMPDIR\"}}}}";
 
-    private static bool HasLauncher(ActivitySpec spec) => spec.Options.ContainsKey("launcher");
+    /// <summary>Whether a launcher outside the sandbox or container starts the job's program.</summary>
+    internal static bool HasLauncher(ActivitySpec spec) =>
+        !string.IsNullOrWhiteSpace(spec.Options.GetValueOrDefault("launcher"));
+
+    /// <summary>The value of the option <c>nodes</c> or <c>tasks-per-node</c>.</summary>
+    internal static long CountOf(ActivitySpec spec, string option) =>
+        int.TryParse(spec.Options.GetValueOrDefault(option), CultureInfo.InvariantCulture, out int count) ? count : 1;
+
+    private static string ExportsOf(ActivitySpec spec) =>
+        string.Concat(LocalLaunchOf(spec).Select(one => $"export {one.Name}=\"{one.Value}\"\n"));
+
+    // An mpirun inside would start its ranks through the batch system, which it cannot reach. MPICH's then waits for
+    // ever. It still counts the job's tasks itself, while Open MPI is told their number, which flags may have raised.
+    private static IEnumerable<(string Name, string Value)> LocalLaunchOf(ActivitySpec spec)
+    {
+        List<(string Name, string Value)> variables = [("HYDRA_LAUNCHER", "fork"), ("HYDRA_IFACE", "lo")];
+        if (spec.Plugin == "slurm")
+        {
+            long tasks = CountOf(spec, "nodes") * CountOf(spec, "tasks-per-node");
+            variables.Add(("OMPI_MCA_ras", "^slurm"));
+            variables.Add(("PRTE_MCA_ras", "^slurm"));
+            variables.AddRange(OpenMpiSlots($"${{SLURM_NTASKS:-{tasks}}}"));
+        }
+
+        return variables.Where(one => !spec.Environment.ContainsKey(one.Name));
+    }
 }
