@@ -80,4 +80,7 @@ public enum StatusCause
 
     /// <summary>The steps on the attempt's worker needed more memory than the worker or its batch job has.</summary>
     WorkerOutOfMemory = 25,
+
+    /// <summary>A launcher such as <c>srun</c> or <c>mpirun</c> could not start or connect its tasks.</summary>
+    ParallelLaunch = 26,
 }

@@ -72,7 +72,7 @@ internal static class FailureClassifier
             : diagnosis;
     }
 
-    // The causes that an agent finds in the file of a program.
+    // The causes that an agent finds in the file of a program, or in its output.
     private static FailureRule? RuleOf(StatusCause cause) => cause switch
     {
         StatusCause.MissingProgram => FailureRule.CommandNotFound,
@@ -80,6 +80,7 @@ internal static class FailureClassifier
         StatusCause.LineEndings => FailureRule.LineEndings,
         StatusCause.WrongArchitecture => FailureRule.WrongArchitecture,
         StatusCause.MissingLibrary => FailureRule.MissingLibrary,
+        StatusCause.ParallelLaunch => FailureRule.ParallelLaunch,
         _ => null,
     };
 
@@ -135,8 +136,7 @@ internal static class FailureClassifier
                 : FailureRule.ExitCode);
 
         // The last line before a signal is rarely related to it.
-        line = isErrorLine || (byStatus is not null && exit > SignalBase)
-            ? line : output[(output.LastIndexOf('\n') + 1)..];
+        line = isErrorLine || (byStatus is not null && exit > SignalBase) ? line : OutputSignals.LastLine(output);
         return new Diagnosis(rule, line.IsEmpty ? head : line.ToString(), status)
         {
             IsErrorLine = isErrorLine,

@@ -28,6 +28,10 @@ internal sealed record FailureRule(
     internal static readonly FailureRule CannotStart = new(
         "cannot-start", "its program could not be started", "Follow the remedy in the message");
 
+    internal static readonly FailureRule ParallelLaunch = new(
+        "parallel-launch", "its tasks or MPI ranks did not start", "Follow the hint in the message",
+        FaultOrigin.Activity, true);
+
     internal static readonly FailureRule MissingModule = new(
         "missing-module", "a module or package is not installed",
         "Install it on the agent, or name an environment or container that has it");

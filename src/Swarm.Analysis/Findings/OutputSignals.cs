@@ -55,6 +55,8 @@ internal static class OutputSignals
             "panicked at", "  File \""],
         StringComparison.Ordinal);
 
+    private static readonly SearchValues<char> s_decoration = SearchValues.Create("-=*#_ \t\r\n");
+
     /// <summary>The first line with the signal of the highest precedence; null if there is none.</summary>
     internal static Diagnosis? Find(ReadOnlySpan<char> text)
     {
@@ -97,6 +99,19 @@ internal static class OutputSignals
         }
 
         return [];
+    }
+
+    /// <summary>The last line that is not blank or a rule of dashes or the like; empty if there is none.</summary>
+    internal static ReadOnlySpan<char> LastLine(ReadOnlySpan<char> text)
+    {
+        int last = text.LastIndexOfAnyExcept(s_decoration);
+        if (last < 0)
+        {
+            return [];
+        }
+
+        text = text[(text[..last].LastIndexOf('\n') + 1)..];
+        return text.IndexOf('\n') is >= 0 and int end ? text[..end] : text;
     }
 
     // HTSlib begins errors with "[E::" and warnings with "[W::".

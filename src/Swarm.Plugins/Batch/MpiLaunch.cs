@@ -16,7 +16,7 @@ internal static partial class MpiLaunch
     /// <summary>The cause and remedy of a mismatch.</summary>
     internal const string Remedy =
         "its MPI library cannot reach the launcher: use 'srun --mpi=pmix' for Open MPI, 'srun --mpi=pmi2' for MPICH, "
-        + "or the library's own mpirun, and no sandbox; for independent tasks set the option mpi=no";
+        + "or the library's own mpirun; for independent tasks set the option mpi=no";
 
     /// <summary>The command that makes any Open MPI abort, by requesting a component that does not exist.</summary>
     internal const string StopOpenMpi = $"export OMPI_MCA_pml={Mark}";

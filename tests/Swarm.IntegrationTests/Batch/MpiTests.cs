@@ -118,7 +118,7 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
         {
             ActivityOutcome outcome = await _site.Start(Orders.Single(Under(launcher, job)));
             Assert.True(
-                outcome is ActivityOutcome.Failed failed && failed.Message.Contains("cannot reach the launcher: use"),
+                outcome is ActivityOutcome.Failed failed && failed.Message.Contains("cannot reach the launcher"),
                 $"{launcher} {job.Arguments[0]}: {outcome}");
         }
     }

@@ -59,6 +59,22 @@ public sealed class FailureClassifierTests
     }
 
     [Fact]
+    public void A_line_of_dashes_is_no_evidence() => Assert.Equal(
+        "no route found",
+        OlderAgent.Classify(ErrorCode.ExitCode, "exit code 1; stderr ends:\nfirst\nno route found\n------").Evidence);
+
+    [Fact]
+    public void A_failed_launch_is_shown_by_its_hint_and_not_by_its_symptoms()
+    {
+        StatusFacts facts =
+            new() { Cause = StatusCause.ParallelLaunch, ExitCode = 1, Output = "srun: Name or service not known" };
+
+        Diagnosis found = FailureClassifier.Of(ErrorCode.ExitCode, "exit code 1\nhint: call mpirun", facts);
+
+        Assert.Equal(("parallel-launch", "hint: call mpirun"), (found.Rule.Id, found.Evidence));
+    }
+
+    [Fact]
     public void The_code_decides_before_the_text()
     {
         Diagnosis found = OlderAgent.Classify(

@@ -1,12 +1,9 @@
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
-using Swarm.Core.Primitives;
 using Swarm.Plugins;
-using Swarm.Plugins.Batch;
 using Swarm.Plugins.Shell;
 
 namespace Swarm.Agent.Execution.Executors;
@@ -16,7 +13,6 @@ internal static class JobStreams
 {
     private const int MaxLines = 5;
     private const int MaxLineLength = 300;
-    private const int MaxSearchedBytes = 64 << 10;
 
     /// <summary>The outcome, failed if a line matches a failure pattern, and with the end of a stderr file.</summary>
     internal static PluginOutcome Check(PluginOutcome outcome, Workspace workspace, long maxLogBytes)
@@ -24,12 +20,6 @@ internal static class JobStreams
         ActivitySpec spec = workspace.Order.Spec;
         if (!outcome.IsDone)
         {
-            if (outcome.Code is ErrorCode.ExitCode or ErrorCode.Signal && ShowsMpiMismatch(workspace))
-            {
-                string message = outcome.Message;
-                outcome = outcome with { Message = FailureMessage.AfterCause(message, $"; {MpiLaunch.Remedy}") };
-            }
-
             using SafeFileHandle? error = spec.StandardError is { } name ? OpenOutput(workspace, name) : null;
             string[] lines = error is null ? []
                 : ProgramStreams.TailOf(error).Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -71,16 +61,6 @@ internal static class JobStreams
     internal static SafeFileHandle? OpenOutput(Workspace workspace, string name) =>
         FileCalls.RealPath(workspace.PathOf(name)) is { } path && FileCalls.RealPath(workspace.AgentDir) is { } view
             && RefPath.IsWithin(path, view) ? Open(path) : null;
-
-    // The library's own message comes at the start, and the reports of the other ranks push it out of the tail.
-    private static bool ShowsMpiMismatch(Workspace workspace)
-    {
-        using SafeFileHandle? error =
-            workspace.Order.Spec.StandardError is { } name ? OpenOutput(workspace, name) : Open(workspace.ErrorLog);
-        byte[] start = new byte[MaxSearchedBytes];
-        return error is not null
-            && MpiLaunch.IsMismatch(Encoding.UTF8.GetString(start, 0, RandomAccess.Read(error, start, 0)));
-    }
 
     internal static SafeFileHandle? Open(string path) => FileCalls.Stat(path, follow: false) is { IsFile: true }
         ? File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete) : null;

@@ -22,7 +22,7 @@ internal static class RunEvaluation
         Workspace workspace = attempt.Workspace;
         RefusedWrites refused = new(staged.Inputs);
         outcome = ScriptHints.Add(
-            programs.Explain(outcome),
+            LaunchHints.Add(programs.Explain(outcome), workspace, attempt.Services.Options),
             workspace,
             text => refused.HintFor(text) ?? (programs.IsSandboxed ? FindHiddenPath(attempt, staged, text) : null));
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
