@@ -76,7 +76,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
             Warnings =
             [
                 .. pipeline.Warnings,
-                .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
+                .. UncheckedScripts.WarningsFor(withBodies),
                 .. ProjectBinder.WarningsFor(withBodies),
                 .. campaign.Projects.Values.Select(project => project.Warning).OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),

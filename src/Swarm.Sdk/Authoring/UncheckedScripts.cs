@@ -4,25 +4,26 @@ namespace Swarm.Sdk.Authoring;
 
 /// <summary>
 /// Finds shell scripts in which a failure would go unnoticed: a pipe without <c>pipefail</c>, or a sequence of commands
-/// without <c>-e</c>. It is a heuristic for a warning, not a shell parser.
+/// without <c>-e</c>, or an <c>mpirun</c> in a job of one task. It is a heuristic for a warning, not a shell parser.
 /// </summary>
 internal static partial class UncheckedScripts
 {
     private const int MaxNamed = 3;
 
-    /// <summary>One warning for all such activities; null if there is none.</summary>
-    internal static string? WarningFor(IEnumerable<ActivitySpec> activities)
+    /// <summary>One warning for each kind of such activities.</summary>
+    internal static IEnumerable<string> WarningsFor(IReadOnlyList<ActivitySpec> activities)
     {
-        string[] names = [.. activities.Where(HidesFailures).Select(activity => activity.Name)];
-        if (names.Length == 0)
+        if (NamesOf(activities.Where(one => ScriptOf(one) is { } script && HidesFailures(script))) is { } hiding)
         {
-            return null;
+            yield return $"in {hiding}, a failing command or part of a pipe would go unnoticed, because the shell "
+                + "reports only the last one; use campaign.Step(name).Bash(script), which runs with -euo pipefail";
         }
 
-        string named = string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, 60)}'"));
-        string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
-        return $"in {named}{more}, a failing command or part of a pipe would go unnoticed, because the shell reports "
-            + "only the last one; use campaign.Step(name).Bash(script), which runs with -euo pipefail";
+        if (NamesOf(activities.Where(one => HasOneTaskByDefault(one) && CallsMpirun(one))) is { } alone)
+        {
+            yield return $"in {alone}, mpirun may start only one rank or lack slots, because the batch job has one "
+                + "task with all cores; set the option tasks-per-node to the number of ranks, or to 1 if that is meant";
+        }
     }
 
     /// <summary>Whether a script would complete although one of its commands failed.</summary>
@@ -38,12 +39,29 @@ internal static partial class UncheckedScripts
             || (!ErrExit().IsMatch(code) && IsSequence(code));
     }
 
-    private static bool HidesFailures(ActivitySpec activity) => activity.Arguments switch
+    private static string? NamesOf(IEnumerable<ActivitySpec> activities)
     {
-        [var line] when IsShell(activity.Options.GetValueOrDefault(Campaign.ShellOption)) => HidesFailures(line),
-        [var program, "-c", var line, ..] when IsShell(program) => HidesFailures(line),
-        _ => false,
+        string[] names = [.. activities.Select(activity => activity.Name)];
+        string named = string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, 60)}'"));
+        string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
+        return names.Length == 0 ? null : named + more;
+    }
+
+    private static string? ScriptOf(ActivitySpec activity) => activity.Arguments switch
+    {
+        [var line] when IsShell(activity.Options.GetValueOrDefault(Campaign.ShellOption)) => line,
+        [var program, "-c", var line, ..] when IsShell(program) => line,
+        _ => null,
     };
+
+    private static bool HasOneTaskByDefault(ActivitySpec activity) =>
+        BatchSystems.Include(activity.Plugin) && activity.Resources.MilliCores > 1000
+        && !activity.Options.ContainsKey("tasks-per-node") && activity.Options.GetValueOrDefault("nodes", "1") == "1"
+        && !TaskFlag().IsMatch(activity.Options.GetValueOrDefault("flags", ""));
+
+    private static bool CallsMpirun(ActivitySpec activity) =>
+        Mpirun().IsMatch(activity.Options.GetValueOrDefault("launcher", ""))
+        || Mpirun().IsMatch(ScriptOf(activity) is { } script ? CodeOf(script) : string.Join(' ', activity.Arguments));
 
     private static bool IsShell(string? program) =>
         Path.GetFileName(program) is "sh" or "bash" or "dash" or "ksh" or "zsh";
@@ -64,6 +82,12 @@ internal static partial class UncheckedScripts
         return commands.SkipLast(1).Index().Any(command =>
             !Harmless().IsMatch(command.Item) && !BranchEnd().IsMatch(commands[command.Index + 1]));
     }
+
+    [GeneratedRegex(@"(?<![^\s;|&(`/])(mpirun|mpiexec)(\.\w+)?(?!\S)")]
+    private static partial Regex Mpirun();
+
+    [GeneratedRegex("(^| )(-n|--ntasks)")]
+    private static partial Regex TaskFlag();
 
     [GeneratedRegex(@"\$\(\([^()]*\)\)")]
     private static partial Regex PlainArithmetic();

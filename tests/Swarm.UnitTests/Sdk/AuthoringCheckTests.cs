@@ -67,6 +67,24 @@ public sealed class AuthoringCheckTests
     }
 
     [Theory]
+    [InlineData("slurm", "mpirun ./solver", "qos", "high", true)]
+    [InlineData("slurm", "(/opt/bin/mpiexec.mpich -n 4 ./solver)", "nodes", "1", true)]
+    [InlineData("slurm", "./solver", "launcher", "mpirun", true)]
+    [InlineData("slurm", "mpirun ./solver", "tasks-per-node", "1", false)]
+    [InlineData("slurm", "mpirun ./solver", "flags", "--ntasks=4", false)]
+    [InlineData("slurm", "echo 'no mpirun here' # mpirun x", "qos", "high", false)]
+    [InlineData("shell", "mpirun ./solver", "sandbox", "yes", false)]
+    public async Task Mpirun_in_a_job_of_one_task_with_several_cores_gets_a_warning(
+        string plugin, string script, string option, string value, bool warns)
+    {
+        _campaign.Bash("a", script).By(plugin).Needs(cores: 4).With(option, value);
+
+        FrozenCampaign frozen = await FreezeAsync();
+
+        Assert.Equal(warns, frozen.Warnings.Any(text => text.Contains("tasks-per-node", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("result.txt", "reslt.txt", "did you mean 'result.txt'?")]
     [InlineData("result.txt", "other.csv", "it declares result.txt")]
     [InlineData("out/result.txt", "out/result.txt", "did you mean 'result.txt'?")]

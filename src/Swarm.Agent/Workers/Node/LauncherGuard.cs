@@ -15,7 +15,7 @@ internal sealed class LauncherGuard(string folder, string job)
 {
     internal const string Remedy =
         "it calls srun, which cannot keep to one step's share of a worker's job; make the step a batch job with "
-        + ".By(\"slurm\"), or start its ranks on this node with mpirun";
+        + ".By(\"slurm\").With(\"tasks-per-node\", \"N\") for N ranks, or start its ranks on this node with mpirun";
 
     // Names the file that the prolog creates. A script may hide an exit code, as in 'srun a & wait'.
     private const string MarkVariable = "SWARM_SRUN_MARK";
