@@ -79,14 +79,6 @@ internal sealed partial class BatchJobRequest
     internal IReadOnlyList<string> ArgumentsOf(int element, IReadOnlyList<string> arguments) =>
         _table?.Fill(arguments, element) ?? arguments;
 
-    /// <summary>
-    /// Whether the request could run code outside its sandbox or container. Plain launchers run nothing else, but
-    /// environment variables can change that.
-    /// </summary>
-    internal bool CanEscapeSandbox => Needs.Flags.Count > 0 || (Words("launcher") is { Length: > 0 } launcher
-        && (_activity.Environment.Keys.Any(name => name != TriggerInputs.TimeVariable)
-            || !PlainLauncher().IsMatch(string.Join(' ', launcher))));
-
     /// <summary>The number of array elements; 0 for a single job.</summary>
     internal int Elements { get; }
 
@@ -108,6 +100,38 @@ internal sealed partial class BatchJobRequest
         string[] launcher = [.. Words("launcher"), .. JobSignals.TaskPrefixOf(_activity)];
         return $"{run} {JobScript.Quote([.. launcher, .. enclosure?.Words ?? [], .. program])}";
     }
+
+    /// <summary>How a job could run code outside its sandbox or container, with the remedy; else null.</summary>
+    /// <remarks>Plain launchers run nothing else, but environment variables can change that.</remarks>
+    internal static string? GetEscape(ActivitySpec activity)
+    {
+        if (!SplitFlags(activity.Options.GetValueOrDefault("flags", ""), keepsQuotes: true)
+            .All(flag => SignalFlag().IsMatch(flag)))
+        {
+            return "the option flags acts outside the sandbox; remove it, or keep only a warning such as "
+                + "--signal=B:USR1@300";
+        }
+
+        string[] launcher =
+            activity.Options.GetValueOrDefault("launcher", "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        if (launcher.Length == 0)
+        {
+            return null;
+        }
+
+        if (!PlainLauncher().IsMatch(string.Join(' ', launcher)))
+        {
+            return "its launcher runs outside the sandbox; use srun, mpirun or mpiexec with at most -n and --mpi";
+        }
+
+        return activity.Environment.Keys.Any(name => name != TriggerInputs.TimeVariable)
+            ? "its launcher would read its variables outside the sandbox; put 'env NAME=VALUE' before the program"
+            : null;
+    }
+
+    // The job's script handles these signals, and only passes them on.
+    [GeneratedRegex(@"^--signal=(B:)?(SIG)?(USR1|USR2|TERM|INT)(@[0-9]{1,5})?\z")]
+    private static partial Regex SignalFlag();
 
     [GeneratedRegex("^(srun|mpirun|mpiexec)( (-np? [0-9]+|--ntasks=[0-9]+|--mpi=[a-z0-9_]+))*$")]
     private static partial Regex PlainLauncher();

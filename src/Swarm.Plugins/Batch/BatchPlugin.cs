@@ -115,12 +115,9 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         BatchJobRequest order = new(context.Spec, system);
-        if (order.CanEscapeSandbox && context.Enclosure is { IsRequired: true })
+        if (context.Enclosure is { IsRequired: true } && BatchJobRequest.GetEscape(context.Spec) is { } escape)
         {
-            return new PluginOutcome(
-                ErrorCode.CannotStart,
-                "this agent has execution.sandbox: always: remove the option flags, and use a plain launcher such as "
-                + "'srun -n 4' without variables");
+            return new PluginOutcome(ErrorCode.PluginRefused, $"this agent requires a sandbox for it, and {escape}");
         }
 
         if (order.Elements > 0)

@@ -25,6 +25,7 @@ internal static class CampaignPlanner
         ResumePlanner resume,
         CancellationToken cancellationToken)
     {
+        SandboxCheck.Run(graph, owner);
         V1.PlanReply reply = new();
         int members = await reader.QueryAsync(
             (core, _) =>

@@ -204,11 +204,12 @@ internal sealed class SubmissionHandler(
             cancellationToken);
 
     /// <summary>Checks that the owner may use the files of a campaign, and that the swarm can run it.</summary>
-    /// <returns>The warnings about activities that wait for an agent, or must go to a linked site.</returns>
+    /// <returns>The warnings about activities that leave nodes idle, wait or must go to a linked site.</returns>
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
     internal async Task<IReadOnlyList<string>> RequireReadyAsync(
         CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken)
     {
+        IReadOnlyList<string> warnings = SandboxCheck.Run(document.Graph, document.Owner);
         await access.RequireAsync(document.Owner, document.Graph, cancellationToken);
         return await reader.QueryAsync(
             (core, _) =>
@@ -230,7 +231,8 @@ internal sealed class SubmissionHandler(
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries, waits);
                 return problems.Count == 0
-                    ? waits.Concat(SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)).ToArray()
+                    ? warnings.Concat(waits)
+                        .Concat(SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)).ToArray()
                     : throw new SwarmException(
                         ErrorCode.NobodyCanRun,
                         "no agent in the swarm can run this campaign:\n"

@@ -107,12 +107,16 @@ public sealed class BatchJobRequestTests
     [InlineData("launcher", "sh evil", true)]
     [InlineData("launcher", "srun --task-prolog=evil", true)]
     [InlineData("flags", "--export=ALL", true)]
+    [InlineData("flags", "--signal=B:USR1@30", false)]
+    [InlineData("flags", "--signal=B:USR1@30 --export=ALL", true)]
+    [InlineData("flags", "--signal=B:KILL@30", true)]
     public void Options_that_can_escape_the_sandbox_are_detected(string option, string value, bool reachesOut)
     {
-        Assert.Equal(reachesOut, new BatchJobRequest(Activity((option, value)), new SlurmSystem()).CanEscapeSandbox);
-        Assert.True(new BatchJobRequest(
-            Activity((option, value)) with { Environment = new Dictionary<string, string> { ["PATH"] = "evil" } },
-            new SlurmSystem()).CanEscapeSandbox);
+        ActivitySpec plain = Activity((option, value));
+        ActivitySpec withPath = plain with { Environment = new Dictionary<string, string> { ["PATH"] = "evil" } };
+
+        Assert.Equal(reachesOut, BatchJobRequest.GetEscape(plain) is not null);
+        Assert.Equal(reachesOut || option == "launcher", BatchJobRequest.GetEscape(withPath) is not null);
     }
 
     [Theory]

@@ -151,7 +151,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         ActivitySpec launched = s_job with { Options = new Dictionary<string, string> { ["launcher"] = "sh evil" } };
         PluginOutcome outcome = await ExecuteAsync(launched);
 
-        Assert.Equal(ErrorCode.CannotStart, outcome.Code);
+        Assert.Equal(ErrorCode.PluginRefused, outcome.Code);
         Assert.Empty(_slurm.Calls);
     }
 
