@@ -16,16 +16,19 @@ internal static partial class MpiLaunch
     /// <summary>The cause and remedy of a mismatch.</summary>
     internal const string Remedy =
         "its MPI library cannot reach the launcher: use 'srun --mpi=pmix' for Open MPI, 'srun --mpi=pmi2' for MPICH, "
-        + "or the library's own mpirun, and no sandbox; for independent tasks set the option mpi=no";
+        + "or the library's own mpirun; for independent tasks set the option mpi=no";
 
     /// <summary>The command that makes any Open MPI abort, by requesting a component that does not exist.</summary>
     internal const string StopOpenMpi = $"export OMPI_MCA_pml={Mark}";
+
+    /// <summary>The command that makes MPICH abort, unless it has <c>PMI_FD</c> or PMIx.</summary>
+    internal const string StopMpich = $"export PMI_PORT={Mark}";
 
     // Most libraries print this value when they abort.
     private const string Mark = "swarm-wrong-mpi-launcher";
 
     // Without PMI_FD or PMIx, MPICH takes this as its launcher's address, and aborts because it has no colon.
-    private const string GuardMpich = $"export PMI_PORT={Mark}\n";
+    private const string GuardMpich = $"{StopMpich}\n";
 
     // The site's default holds unless it is none. PMI-2 needs no library on the nodes.
     private const string ChoosePmi = """
