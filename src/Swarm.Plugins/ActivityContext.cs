@@ -17,6 +17,12 @@ public sealed class ActivityContext
     /// </summary>
     internal const string UncollectedMark = "uncollected";
 
+    /// <summary>A file in <see cref="Folder"/> while a later attempt may continue with its journal.</summary>
+    internal const string ElementsMark = "has-elements";
+
+    /// <summary>How long the finished elements of an unsuccessful attempt wait for a later one.</summary>
+    internal static TimeSpan ResumeLifetime { get; } = TimeSpan.FromDays(30);
+
     /// <summary>The activity's id.</summary>
     public required ActivityId Id { get; init; }
 

@@ -22,6 +22,9 @@ public sealed record PluginOutcome(ErrorCode Code, string Message)
     /// <summary>Whether the attempt succeeded.</summary>
     public bool IsDone => Code == ErrorCode.None;
 
+    /// <summary>A further warning of a success. It casts no doubt on the outputs, so they may be reused.</summary>
+    internal string Notice { get; init; } = "";
+
     /// <summary>What the message says, as data.</summary>
     internal StatusFacts Facts { get; init; } = StatusFacts.None;
 

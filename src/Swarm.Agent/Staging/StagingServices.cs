@@ -41,6 +41,8 @@ internal sealed class StagingServices(
 
     internal LeftoverStore Leftovers { get; } = new(fabric.Folders, time);
 
+    internal ResumableWorkspaces Resumable { get; } = new(fabric.Folders, time);
+
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
     internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, time);
 }

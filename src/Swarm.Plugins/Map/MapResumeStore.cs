@@ -26,7 +26,11 @@ internal sealed class MapResumeStore
     // Holds the number of the journal's lines that earlier attempts wrote.
     private const string InheritedFile = "inherited-lines";
 
-    private static readonly TimeSpan s_retention = TimeSpan.FromDays(30);
+    // Holds the reason why the elements of the last attempt could not be used.
+    private const string LossFile = "lost-elements";
+
+    private const string NotKept = "this agent does not have the finished elements of its last attempt";
+
     private static readonly string s_bootId = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
     private readonly string _folder;
@@ -35,9 +39,9 @@ internal sealed class MapResumeStore
     internal MapResumeStore(PluginSite site)
     {
         _folder = site.Folder;
+        DateTime expired = site.Time.GetUtcNow().UtcDateTime - ActivityContext.ResumeLifetime;
         foreach (string recordPath in Directory.EnumerateFiles(_folder, "*" + Extension)
-            .Where(
-                recordPath => site.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(recordPath) > s_retention))
+            .Where(recordPath => File.GetLastWriteTimeUtc(recordPath) < expired))
         {
             File.Delete(recordPath);
         }
@@ -72,13 +76,17 @@ internal sealed class MapResumeStore
             return new ElementJournal(context.WorkingDirectory, count);
         }
 
-        string recordPath = RecordPathOf(context);
-        if (MayContinue(context.Spec) != false && FindEarlier(context) is { } earlier && Adopt(context, earlier))
+        if (MayContinue(context.Spec) != false)
         {
-            File.WriteAllBytes(Path.Combine(context.Folder, ContinuedMark), []);
+            if (TakeOver(context) is { } loss)
+            {
+                File.WriteAllText(Path.Combine(context.Folder, LossFile), loss);
+            }
+
+            File.WriteAllBytes(Path.Combine(context.Folder, ActivityContext.ElementsMark), []);
         }
 
-        File.WriteAllLines(recordPath, [context.InputsKey, context.Folder, s_bootId]);
+        File.WriteAllLines(RecordPathOf(context), [context.InputsKey, context.Folder, s_bootId]);
         return new ElementJournal(context.WorkingDirectory, count);
     }
 
@@ -102,19 +110,28 @@ internal sealed class MapResumeStore
 
     /// <summary>
     /// Deletes the resume record if the map succeeded. The elements share a folder, so nothing shows which files an
-    /// unfinished one left; the outcome warns of them unless the author has chosen to continue.
+    /// unfinished one left; the outcome warns of them unless the author has chosen to continue. It also
+    /// says if finished elements were lost.
     /// </summary>
     internal PluginOutcome Close(ActivityContext context, PluginOutcome outcome)
     {
+        string lossFile = Path.Combine(context.Folder, LossFile);
+        string notice = File.Exists(lossFile)
+            ? $"all elements had to run, because {Printable.Of(File.ReadAllText(lossFile))}" : "";
         if (!outcome.IsDone)
         {
-            return outcome;
+            return notice.Length == 0 ? outcome : outcome with { Message = $"{outcome.Message}; {notice}" };
         }
 
         File.Delete(RecordPathOf(context));
+        Supersede(context.Folder);
         bool hasRunAgain = outcome.Warning.Length > 0 || File.Exists(Path.Combine(context.Folder, ContinuedMark));
         bool hasOutputs = context.OutputPaths.Count + context.Spec.OutputPatterns.Count > 0;
-        return outcome with { Warning = hasRunAgain && hasOutputs && MayContinue(context.Spec) is null ? Warning : "" };
+        return outcome with
+        {
+            Warning = hasRunAgain && hasOutputs && MayContinue(context.Spec) is null ? Warning : "",
+            Notice = notice,
+        };
     }
 
     private static bool? MayContinue(ActivitySpec activity) => activity.Options.GetValueOrDefault(Option) switch
@@ -124,41 +141,65 @@ internal sealed class MapResumeStore
         _ => null,
     };
 
-    // The folder of a record whose inputs are those of this attempt; null if there is none.
-    private static string? FolderIn(string recordPath, ActivityContext context) =>
-        File.Exists(recordPath) && File.ReadAllLines(recordPath) is [var key, var folder, var boot]
-        && key == context.InputsKey && boot == s_bootId ? folder : null;
-
-    // An attempt that reattached after an agent restart has renamed the recorded folder. Folder names end in the
-    // attempt number.
-    private string? FindEarlier(ActivityContext context)
+    // Tells the agent that no attempt will continue in a workspace.
+    private static void Supersede(string folder)
     {
-        string own = RecordPathOf(context);
-        if (!File.Exists(own) && context.Resumed is var (id, failed))
+        string mark = Path.Combine(folder, ActivityContext.ElementsMark);
+        if (File.Exists(mark))
         {
-            // Any other folder belongs to a retry of that campaign, which may be running.
-            return FolderIn(RecordPathOf(id), context) is { } last && (last == failed || !Directory.Exists(last))
-                ? failed : null;
+            File.Delete(mark);
         }
-
-        string? recorded = FolderIn(own, context);
-        return recorded is null || Directory.Exists(recorded)
-            ? recorded : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}");
     }
 
-    // Returns whether it took over any file besides the journal.
-    private static bool Adopt(ActivityContext context, string earlier)
+    // Returns why the elements of the last attempt are lost; null if they are not, or if it had other inputs.
+    private string? TakeOver(ActivityContext context)
+    {
+        string own = RecordPathOf(context);
+        (ActivityId Id, string Folder)? resumed = File.Exists(own) ? null : context.Resumed;
+        string recordPath = resumed is { } other ? RecordPathOf(other.Id) : own;
+        if (!File.Exists(recordPath) || File.ReadAllLines(recordPath) is not [var key, var recorded, var boot])
+        {
+            return resumed is null ? null : NotKept;
+        }
+
+        // An attempt that reattached after an agent restart has renamed the recorded folder. Folder names end in the
+        // attempt number.
+        string earlier = Directory.Exists(recorded) ? recorded
+            : resumed?.Folder ?? Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}");
+        if (resumed is { } failed && (earlier != failed.Folder || key != context.InputsKey))
+        {
+            // The elements belong to a retry of that campaign, which may be running or may follow.
+            return key == context.InputsKey ? NotKept : null;
+        }
+
+        string? loss = null;
+        if (key == context.InputsKey)
+        {
+            loss = boot == s_bootId ? Adopt(context, earlier) : "the machine was rebooted after its last attempt";
+        }
+
+        Supersede(earlier);
+        return loss;
+    }
+
+    // Returns why it cannot; null if it has.
+    private static string? Adopt(ActivityContext context, string earlier)
     {
         string journal = Path.Combine(context.WorkingDirectory, ElementJournal.FileName);
         string old = Path.Combine(earlier, Path.GetRelativePath(context.Folder, journal));
-        if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier)
-            || File.Exists(Path.Combine(earlier, ActivityContext.UncollectedMark)))
+        if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier))
         {
-            return false;
+            return NotKept;
         }
 
-        // Move the journal first, so that a crash midway leaves no old journal that lists files which have moved.
-        File.Move(old, journal, overwrite: true);
+        if (File.Exists(Path.Combine(earlier, ActivityContext.UncollectedMark)))
+        {
+            return "its last attempt changed an input, or left its files on a worker";
+        }
+
+        // Neither workspace has the journal while the files move, so a crash leaves none that lists missing files.
+        string moving = Path.Combine(earlier, "moving-journal");
+        File.Move(old, moving, overwrite: true);
         IEnumerable<string> folders = context.OutputPaths.Prepend(context.WorkingDirectory)
             .Select(path => Path.GetRelativePath(context.Folder, path).Split('/')[0]).Distinct();
         bool hasMoved = false;
@@ -167,7 +208,13 @@ internal sealed class MapResumeStore
             hasMoved |= Merge(Path.Combine(earlier, folder), Path.Combine(context.Folder, folder));
         }
 
-        return hasMoved;
+        if (hasMoved)
+        {
+            File.WriteAllBytes(Path.Combine(context.Folder, ContinuedMark), []);
+        }
+
+        File.Move(moving, journal, overwrite: true);
+        return null;
     }
 
     // Output folders and inputs already exist in the new workspace, so the elements' files are merged into them.

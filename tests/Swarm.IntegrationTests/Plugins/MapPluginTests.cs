@@ -43,8 +43,9 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_retried_map_runs_only_the_failed_elements()
+    public async Task A_retried_map_runs_only_the_failed_elements_also_after_other_failures()
     {
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxKeptWorkspaces = 1 });
         string count = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} != 3 || test $SWARM_ATTEMPT = 2 && echo 1 > {index}";
         CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "3", ("count", "6")) with
@@ -52,10 +53,27 @@ public sealed class MapPluginTests : IAsyncLifetime
             Outputs = [DataRef.Parse("2"), DataRef.Parse("3")],
             Environment = new Dictionary<string, string> { ["RUNS"] = count },
         });
-        await _site.Fail(Orders.Of(graph, "make"));
-        await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
+        RunOrder first = Orders.Of(graph, "make");
+        await site.Fail(first);
+        await site.Fail(Orders.Single(Orders.Sh("other", "exit 1")));
+        await site.Succeed(Orders.Of(graph, "make", attempt: 2));
 
         Assert.Equal(["0", "1", "2", "3", "3", "4", "5"], (await File.ReadAllLinesAsync(count)).Order());
+        Assert.False(Directory.Exists(site.Folders.Run(first.Activity, first.Attempt)));
+    }
+
+    [Fact]
+    public async Task A_rerun_says_that_the_finished_elements_were_gone()
+    {
+        const string Notice = "all elements had to run, because this agent does not have the finished elements";
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxKeptWorkspaces = 0 });
+        CampaignGraph graph =
+            Orders.Graph([], Spec("map", ["sh", "-c", "test $SWARM_ATTEMPT = 3"], null, ("count", "1")));
+
+        Assert.DoesNotContain(Notice, (await site.Fail(Orders.Of(graph, "make"))).Message);
+        Assert.Contains(Notice, (await site.Fail(Orders.Of(graph, "make", attempt: 2))).Message);
+        ActivityOutcome last = await site.Start(Orders.Of(graph, "make", attempt: 3));
+        Assert.Contains(Notice, Assert.IsType<ActivityOutcome.Succeeded>(last).Warning);
     }
 
     [Theory]

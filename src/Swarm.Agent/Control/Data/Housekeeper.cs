@@ -64,6 +64,7 @@ internal sealed class Housekeeper(
     internal async Task SweepAsync(CancellationToken cancellationToken)
     {
         staging.Leftovers.Sweep();
+        staging.Resumable.Sweep();
         while (await reader.QueryAsync((core, _) => IsRetentionDue(core), cancellationToken)
             && !await hold.IsActiveAsync(cancellationToken)
             && await log.WriteAsync(new LogEntry.RetentionDue(), s_period, cancellationToken) is WriteOutcome.Applied)

@@ -83,7 +83,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, agent);
         _software = new EnvironmentResolver(processes, fabric);
-        _kept = new WorkspaceRetention(options, fabric.Folders, records, time);
+        _kept = new WorkspaceRetention(options, fabric.Folders, records, staging.Resumable, time);
         _earlier = new EarlierAttempts(fabric, records, keepers, _kept, _tasks, record => EndOnWorker?.Invoke(record));
         _digests = new InputDigests(fabric.Outside);
         _checker = new ReuseChecker(
@@ -351,6 +351,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private async Task RunAsync(RunOrder order, RunState state, AttemptRun run)
     {
         ActivityOutcome outcome;
+        ActivityId[]? continued = order.Resumed is { } resumed ? [order.Activity, resumed.Activity]
+            : order.Attempt.Number > 1 ? [order.Activity] : null;
+        if (continued is not null)
+        {
+            _staging.Resumable.Claim(continued);
+        }
+
         try
         {
             outcome = await RunToEndAsync(order, state, run);
@@ -371,6 +378,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             state.Lease?.Dispose();
             await (state.Scope.Adopted is { } record ? _earlier.ReleaseAsync(record) : Task.CompletedTask);
+            if (continued is not null)
+            {
+                _staging.Resumable.Release(continued);
+            }
         }
 
         if (order.IsAdopted && outcome is not ActivityOutcome.Succeeded)

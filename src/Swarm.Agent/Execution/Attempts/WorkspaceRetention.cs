@@ -6,8 +6,8 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
-/// Retains a bounded number of finished workspaces, for inspection and for continuing maps and Snakemake projects. The
-/// oldest are deleted first.
+/// Retains a bounded number of finished workspaces for inspection. The oldest pass to
+/// <see cref="ResumableWorkspaces"/>, which deletes them unless a task array or a Snakemake project can continue there.
 /// </summary>
 internal sealed class WorkspaceRetention
 {
@@ -16,14 +16,21 @@ internal sealed class WorkspaceRetention
     private static readonly TimeSpan s_unpublished = TimeSpan.FromDays(30);
 
     private readonly ExecutionOptions _options;
+    private readonly ResumableWorkspaces _resumable;
     private readonly Queue<string> _kept = new();
     private readonly HashSet<string> _inherited = [];
     private readonly Lock _gate = new();
 
     /// <summary>Loads the workspaces of previous processes, oldest first.</summary>
-    internal WorkspaceRetention(ExecutionOptions options, AgentFolders folders, RunRecords records, TimeProvider time)
+    internal WorkspaceRetention(
+        ExecutionOptions options,
+        AgentFolders folders,
+        RunRecords records,
+        ResumableWorkspaces resumable,
+        TimeProvider time)
     {
         _options = options;
+        _resumable = resumable;
         if (Directory.Exists(folders.Runs))
         {
             DateTime old = time.GetUtcNow().UtcDateTime - s_unpublished;
@@ -77,6 +84,12 @@ internal sealed class WorkspaceRetention
             attempt.Services.Fabric.Store.Shared.RemoveUnused(TimeSpan.Zero);
         }
 
+        // A program that only says so may have meant another disk.
+        if (full && outcome.Outage is not { Kind: OutageKind.Disk, IsConfirmed: false })
+        {
+            _resumable.Clear();
+        }
+
         if (outcome is ActivityOutcome.Succeeded && _options.KeepWorkspaces != KeepWorkspaces.Always)
         {
             RemoveInherited(workspace);
@@ -84,6 +97,11 @@ internal sealed class WorkspaceRetention
 
         if (Keeps(workspace, outcome))
         {
+            if (outcome is ActivityOutcome.Succeeded)
+            {
+                FileCalls.TryDelete(workspace.JobsKeyFile);
+            }
+
             Keep(workspace.Root);
         }
         else
@@ -138,6 +156,7 @@ internal sealed class WorkspaceRetention
             }
         }
 
-        dropped.ForEach(old => FolderRemoval.Remove(old));
+        bool mayStay = _options is { KeepWorkspaces: not KeepWorkspaces.Never, MaxKeptWorkspaces: > 0 };
+        dropped.ForEach(old => _resumable.Retire(old, mayStay));
     }
 }

@@ -105,6 +105,14 @@ internal sealed class PluginSession
     /// <summary>Makes the result of the run from the plugin's outcome, and records it.</summary>
     internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs)
     {
+        if (outcome.Notice.Length > 0)
+        {
+            staged = staged with
+            {
+                Inputs = staged.Inputs with { Warnings = [.. staged.Inputs.Warnings, outcome.Notice] },
+            };
+        }
+
         ProgramResult result = RunEvaluation.Of(
             _attempt, staged, programs, outcome, _progress, _keys?.UnnoticedMicros ?? 0, _refusals);
         _unevaluatedMicros = 0;

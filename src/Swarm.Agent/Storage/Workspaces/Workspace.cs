@@ -19,6 +19,8 @@ internal sealed class Workspace
     /// <summary>The subfolder for outputs that are published at the agent's root.</summary>
     private const string Out = "out";
 
+    private const string JobsKey = "jobs-key";
+
     private readonly AgentFolders _folders;
     private ILookup<string, OutputPlace>? _outputsByName;
 
@@ -79,10 +81,15 @@ internal sealed class Workspace
     internal bool HasElements => File.Exists(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
 
     /// <summary>Identifies the inputs of a project whose finished jobs another attempt can take over.</summary>
-    internal string JobsKeyFile => Path.Combine(Root, "jobs-key");
+    internal string JobsKeyFile => Path.Combine(Root, JobsKey);
 
     /// <summary>Whether another attempt may be able to continue with its map elements or its project's jobs.</summary>
     internal bool CanBeContinued => HasElements || File.Exists(JobsKeyFile);
+
+    /// <summary>Whether a <see cref="Root"/> may have elements or jobs that no later attempt has taken over.</summary>
+    internal static bool HasFinishedWork(string root) =>
+        (File.Exists(Path.Combine(root, ActivityContext.ElementsMark)) || File.Exists(Path.Combine(root, JobsKey)))
+        && !File.Exists(Path.Combine(root, ActivityContext.UncollectedMark));
 
     /// <summary>Whether a path from <see cref="Root"/> lies below one of the <see cref="WorkFolders"/>.</summary>
     internal static bool IsInWorkFolder(string path) => path.Split('/', 2) is [View or Out, _];
