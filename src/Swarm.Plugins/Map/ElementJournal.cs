@@ -145,7 +145,9 @@ internal sealed class ElementJournal : IDisposable
     {
         _failed += (end.IsDone ? 0 : 1) - (_results.TryGetValue(end.Index, out ElementResult old) && !old.IsDone
             ? 1 : 0);
-        _results[end.Index] = end;
+
+        // Only the messages of failures are read again.
+        _results[end.Index] = end.IsDone ? end with { Message = "" } : end;
     }
 
     /// <summary>Names the elements that have not succeeded, as a clause to append; empty if there are none.</summary>

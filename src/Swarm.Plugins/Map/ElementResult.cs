@@ -5,7 +5,7 @@ namespace Swarm.Plugins.Map;
 /// <param name="Tries">How many times it was run.</param>
 /// <param name="ExitCode">The exit code, or the negated signal number.</param>
 /// <param name="RunMicros">The total runtime, in microseconds.</param>
-/// <param name="Message">The end of the program's output, if it failed.</param>
+/// <param name="Message">The end of the program's output.</param>
 internal readonly record struct ElementResult(int Index, int Tries, int ExitCode, long RunMicros, string Message)
 {
     /// <summary>Whether the element succeeded.</summary>

@@ -18,6 +18,7 @@ internal sealed class MapPlugin : IActivityPlugin
     private const int MaxTries = 100;
     private const int MilliCoresPerCore = 1000;
     private const int MaxMessage = 500;
+    private const int MaxLastLine = 200;
 
     private MapResumeStore? _earlier;
 
@@ -58,6 +59,8 @@ internal sealed class MapPlugin : IActivityPlugin
     {
         ElementTable table = ElementTable.Read(context.Spec, []);
         using ElementJournal journal = _earlier!.Open(context, table.Count);
+        using MapLog output = new(context.OutputLogPath, context.MaxLogBytes);
+        using MapLog error = new(context.ErrorLogPath, context.MaxLogBytes);
 
         // The limit is for the whole map. Each element gets what is left, which holds also while the agent is away.
         TimeSpan? limit = context.Spec.TimeLimit;
@@ -77,7 +80,8 @@ internal sealed class MapPlugin : IActivityPlugin
             await Parallel.ForEachAsync(elements, options, async (index, token) =>
             {
                 ElementResult end = context.Arguments.Count == 0
-                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, Left, token);
+                    ? new ElementResult(index, 1, 0, 0, "")
+                    : await RunAsync(context, table, index, (output, error), Left, token);
                 journal.Add(end);
                 Interlocked.Add(ref failures, end.IsDone ? 0 : 1);
                 context.OnElementRecorded?.Invoke(index);
@@ -126,6 +130,7 @@ internal sealed class MapPlugin : IActivityPlugin
         ActivityContext context,
         ElementTable table,
         int index,
+        (MapLog Output, MapLog Error) logs,
         Func<TimeSpan?> timeLeft,
         CancellationToken cancellationToken)
     {
@@ -148,6 +153,8 @@ internal sealed class MapPlugin : IActivityPlugin
         {
             ProcessResult result = await context.Processes.RunAsync(
                 context.WithStreams(process) with { TimeLimit = timeLeft() }, cancellationToken);
+            logs.Output.Append(index, result.OutputTail);
+            logs.Error.Append(index, result.ErrorTail);
             if (result.End == ProcessEnd.TimedOut)
             {
                 throw new TimeoutException();
@@ -159,13 +166,22 @@ internal sealed class MapPlugin : IActivityPlugin
             {
                 long micros = (long)(ran > TimeSpan.Zero ? ran : context.Time.GetElapsedTime(start)).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
-                string message = Printable.Of(ProcessOutcome.OneLine(DetailOf(outcome)), MaxMessage);
+                string message = outcome.IsDone
+                    ? LastLineOf(result) : Printable.Of(ProcessOutcome.OneLine(DetailOf(outcome)), MaxMessage);
                 return new ElementResult(index, attempt, code, micros, message)
                 {
                     IsOutOfMemory = outcome.Code == ErrorCode.OutOfMemory,
                 };
             }
         }
+    }
+
+    // As for a failure, standard error comes first.
+    private static string LastLineOf(ProcessResult result)
+    {
+        string tail = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
+        ReadOnlySpan<char> text = tail.AsSpan().TrimEnd();
+        return Printable.Of(text[(text.LastIndexOfAny('\n', '\r') + 1)..].ToString().Replace('\t', ' '), MaxLastLine);
     }
 
     // The journal has the exit code or the signal already.

@@ -11,6 +11,8 @@ import subprocess
 import sys
 import time
 
+TAIL_BYTES = 64 << 10
+
 
 def number(version):
     """The numbers of a version, which compare as versions do; those before a release are below it."""
@@ -75,24 +77,37 @@ def require(*wishes):
     return 3 if missing else 0
 
 
+def tail(index, printed):
+    """The last whole lines of an element's output. A cut within a line could split a secret that is to be masked."""
+    if len(printed) > TAIL_BYTES:
+        cut = f"[swarm: only the end of the output of element {index} is kept]\n"
+        printed = cut.encode() + printed[-TAIL_BYTES:].partition(b"\n")[2]
+    return printed + b"\n" if printed and not printed.endswith(b"\n") else printed
+
+
 def run(index, command, job):
     """On a worker: one element, tried until it ends well."""
     start = time.perf_counter()
+    out = err = b""
     for attempt in range(1, job["tries"] + 1):
         try:
             ended = subprocess.run(
                 command, cwd=job["folder"], env=dict(job["environment"], SWARM_ELEMENT=str(index)),
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
             code, said = ended.returncode, (ended.stderr or ended.stdout)[-500:].decode("utf-8", "replace")
+            out, err = out + tail(index, ended.stdout), err + tail(index, ended.stderr)
         except OSError as refused:
             code, said = 127, str(refused)
         if code == 0:
             break
-    return index, attempt, code, round((time.perf_counter() - start) * 1e6), "" if code == 0 else said
+    return index, attempt, code, round((time.perf_counter() - start) * 1e6), "" if code == 0 else said, out, err
 
 
-def note(journal, index, tries, code, micros, message):
-    """Appends the result of one element to the journal."""
+def note(journal, index, tries, code, micros, message, out=b"", err=b""):
+    """Appends the output of one element to the activity's logs, and its result to the journal."""
+    for log, printed in (sys.stdout.buffer, out), (sys.stderr.buffer, err):
+        log.write(printed)
+        log.flush()
     message = " | ".join(line.strip() for line in message.splitlines() if line.strip()).replace("\t", " ")
     journal.write(f"{index}\t{tries}\t{code}\t{micros}\t{message}\n")
     journal.flush()
@@ -109,8 +124,9 @@ def run_all(path):
         elements = job.pop("elements")
         shared = client.scatter(job, broadcast=True)
         futures = client.map(run, list(elements), list(elements.values()), job=shared, pure=False)
-        for _, ended in as_completed(futures, with_results=True):
+        for future, ended in as_completed(futures, with_results=True):
             note(journal, *ended)
+            future.release()
     return 0
 
 

@@ -40,6 +40,24 @@ public sealed class MapPluginTests : IAsyncLifetime
         Assert.Equal(51, lines.Length);
         Assert.StartsWith("7\t2\t0\t", Assert.Single(lines, one => one.StartsWith("7\t", StringComparison.Ordinal)),
             StringComparison.Ordinal);
+        Assert.False(File.Exists(_site.Folders.OutputLog(order.Activity, order.Attempt)));
+    }
+
+    [Fact]
+    public async Task What_the_elements_print_is_in_the_logs_up_to_their_limit_and_in_the_journal()
+    {
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxLogBytes = 20 });
+        const string Line = "echo first; printf 'out\\t{index}'; test {index} != 1 || echo err >&2";
+        RunOrder order =
+            Orders.Single(Spec("map", ["sh", "-c", Line], "elements.tsv", ("count", "3"), ("at-once", "1")));
+        await site.Succeed(order);
+
+        Assert.Equal(
+            "first\nout\t0\nfirst\nou\n[swarm: cut after 20 bytes]\n",
+            await File.ReadAllTextAsync(site.Folders.OutputLog(order.Activity, order.Attempt)));
+        Assert.Equal("err\n", await File.ReadAllTextAsync(site.Folders.ErrorLog(order.Activity, order.Attempt)));
+        string[] lines = site.Read($"campaigns/{order.Activity.Campaign}/make/elements.tsv").TrimEnd().Split('\n');
+        Assert.Equal(["message", "out 0", "err", "out 2"], lines.Select(line => line.Split('\t')[4]));
     }
 
     [Fact]
