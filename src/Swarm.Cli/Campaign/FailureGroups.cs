@@ -1,7 +1,7 @@
 using Swarm.Analysis.Findings;
-using Swarm.Cli.Debugging;
 using Swarm.Cli.Output;
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -57,8 +57,10 @@ internal sealed class FailureGroups(string campaign, string agentFlag)
                 ? $"\n{MessageLayout.NodeHint(later.SuspectGroup!, node)}" : "";
         IEnumerable<string> message = MessageLayout.Indent(CampaignReports.LinesOf(activity.Message + hint));
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
-        string[] debug = DebugProgram.Supports(activity.Plugin) && activity.Name != ProgramActivity.Name
-            ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
+
+        // An older agent does not tell which activities can be recreated.
+        bool isPlain = !activity.CannotBeRecreated && PlainPrograms.MayRunBy(activity.Plugin);
+        string[] debug = isPlain ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];
     }

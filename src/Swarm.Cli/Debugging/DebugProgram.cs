@@ -1,7 +1,7 @@
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 using Swarm.Plugins.Function;
-using Swarm.Plugins.Map;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Debugging;
@@ -19,16 +19,12 @@ internal sealed record DebugProgram(
     /// <summary>Whether it is a C# function, which <c>swarm</c> itself calls.</summary>
     internal bool IsFunction { get; private init; }
 
-    /// <summary>Whether a plugin's activities can be one plain program.</summary>
-    internal static bool Supports(string plugin) =>
-        plugin is "shell" or "python" or "function" or "slurm" or "htcondor" or "lsf" or "pbs" or "flux";
-
     /// <exception cref="FormatException">The activity is not one plain program, or no debugger can attach.</exception>
     internal static DebugProgram Of(ActivitySpec spec, bool waitsForDebugger)
     {
         string name = $"'{Printable.Of(spec.Name, 60)}'";
         bool isFunction = FunctionCalls.IsCall(spec);
-        if (GetRefusalReason(spec, isFunction) is { } reason)
+        if (PlainPrograms.GetRefusalReason(spec) is { } reason)
         {
             throw new FormatException(
                 $"{name} cannot be recreated: {reason}. Use 'swarm activity show' and 'swarm activity logs'.");
@@ -67,15 +63,6 @@ internal sealed record DebugProgram(
             IsFunction = isFunction,
         };
     }
-
-    private static string? GetRefusalReason(ActivitySpec spec, bool isFunction) =>
-        spec.Plugin == Expansion.Plugin ? "it belongs to a block and runs no program; name an activity of its body"
-        : ElementTable.IsIn(spec) || spec.Options.ContainsKey("elements") ? "it runs a program for each element"
-        : !Supports(spec.Plugin) || spec.Arguments.Count == 0
-            ? $"its plugin '{Printable.Of(spec.Plugin)}' does not start one plain program"
-        : ProgramActivity.Is(spec) ? "it is the campaign's program, which you can run without --detach"
-        : spec.Plugin == "function" && !isFunction ? "it calls a method of a published program, which a test can call"
-        : null;
 
     private static IEnumerable<string> DescribeOmissions(ActivitySpec spec) =>
         from option in spec.Options.OrderBy(option => option.Key, StringComparer.Ordinal)

@@ -27,6 +27,9 @@ public sealed record ActivitySummary(
     /// <summary>Whether the campaign's program has handled its failure or canceled it, which fails nothing.</summary>
     public bool IsExcused { get; init; }
 
+    /// <summary>Whether it has failed, and <c>swarm activity debug</c> would refuse it.</summary>
+    internal bool CannotBeRecreated { get; init; }
+
     /// <summary>Where its results go; set in a listing of final outputs, or with places.</summary>
     internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
 

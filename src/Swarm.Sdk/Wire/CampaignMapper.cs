@@ -51,6 +51,7 @@ internal static class CampaignMapper
         Usage = ModelCodec.Decode(wire.Usage),
         IsReused = wire.Reused,
         IsExcused = wire.Excused,
+        CannotBeRecreated = wire.CannotBeRecreated,
         Layout = wire.Saved.Count + wire.ReadOutputs.Count == 0
             ? ResultLayout.Plain
             : new([.. wire.Saved.Select(one => new Model.SavedOutput(one.Output, one.Path))], [.. wire.ReadOutputs]),

@@ -53,6 +53,7 @@ public sealed class CampaignOverviewTests
                 Activity(60, "plot", "exit code 2; stderr ends:\nno display"),
             },
         };
+        agent.Campaign.Activities[60].CannotBeRecreated = true;
         agent.Changes.Add(
             new V1.CampaignChange
             {
@@ -83,6 +84,7 @@ public sealed class CampaignOverviewTests
             """,
             line.Output,
             StringComparison.Ordinal);
+        Assert.DoesNotContain("debug c1/plot", line.Output, StringComparison.Ordinal);
         Assert.Single(Regex.Matches(line.Output + line.Error, "no display"));
         Assert.Contains("plot Failed: exit code 2\n", line.Error, StringComparison.Ordinal);
         Assert.Contains($"  {path}  (1 B on hpc)\n", line.Output, StringComparison.Ordinal);

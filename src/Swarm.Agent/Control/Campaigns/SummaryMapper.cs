@@ -1,6 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
+using Swarm.Plugins;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -73,6 +74,8 @@ internal static class SummaryMapper
             Usage = ModelCodec.Encode(figures.Usage),
             Reused = figures.IsReused,
             Excused = campaign.IsExcused(index),
+            CannotBeRecreated =
+                activity.State == ActivityState.Failed && PlainPrograms.GetRefusalReason(spec) is not null,
         };
         summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
         return summary;
