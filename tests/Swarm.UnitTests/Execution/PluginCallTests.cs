@@ -34,13 +34,28 @@ public sealed class PluginCallTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
     }
 
+    [Fact]
+    public async Task A_job_that_finished_after_its_limit_says_that_it_was_not_asked_for_a_checkpoint()
+    {
+        PluginOutcome late = PluginOutcome.Done with { Ran = (DateTime.UnixEpoch, DateTime.UnixEpoch.AddSeconds(50)) };
+
+        PluginOutcome? outcome =
+            await RunAsync(new HangingPlugin { Outcome = late }, TimeSpan.FromSeconds(30), CancellationToken.None);
+
+        Assert.Equal(ErrorCode.TimedOut, outcome!.Code);
+        Assert.Equal(
+            "ran longer than its limit of 30 s, and finished before the agent could stop it, so it was never asked to "
+            + "bring its checkpoint up to date",
+            outcome.Message);
+    }
+
     private Task<PluginOutcome?> RunAsync(IActivityPlugin plugin, TimeSpan? limit, CancellationToken cancellationToken)
     {
         ActivityContext context = new()
         {
             Id = new ActivityId(CampaignId.Parse("c"), 0),
             Attempt = Attempt.First,
-            Spec = new ActivitySpec { Name = "x", Plugin = plugin.Name, TimeLimit = limit },
+            Spec = new ActivitySpec { Name = "x", Plugin = plugin.Name, TimeLimit = limit, Checkpoint = new(["state"]) },
             Arguments = [],
             WorkingDirectory = "/",
             Inputs = [],
@@ -55,10 +70,12 @@ public sealed class PluginCallTests
         return PluginCall.RunInTimeAsync(plugin, context, progress, null, cancellationToken).AsTask();
     }
 
-    /// <summary>A plugin that hangs and ignores cancellation.</summary>
+    /// <summary>A plugin that hangs and ignores cancellation, unless it has an outcome.</summary>
     private sealed class HangingPlugin : IActivityPlugin
     {
         internal bool WasCanceled { get; private set; }
+
+        internal PluginOutcome? Outcome { get; init; }
 
         public string Name => "deaf";
 
@@ -72,8 +89,7 @@ public sealed class PluginCallTests
         public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
         {
             cancellationToken.Register(() => WasCanceled = true);
-            await new TaskCompletionSource().Task;
-            return PluginOutcome.Done;
+            return Outcome ?? await new TaskCompletionSource<PluginOutcome>().Task;
         }
     }
 }

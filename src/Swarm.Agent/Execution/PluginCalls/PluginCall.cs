@@ -57,7 +57,12 @@ internal static class PluginCall
 
             // A job can overrun and end before the agent stops it.
             return outcome is { Ran: var (start, end) } && end - start > limit
-                ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
+                ? TimedOut(outcome.IsDone ? Overrun(context.Spec) : null) with
+                {
+                    Usage = outcome.Usage,
+                    Ran = outcome.Ran,
+                }
+                : outcome;
         }
         catch (OperationCanceledException stop) when (!cancellationToken.IsCancellationRequested)
         {
@@ -68,8 +73,8 @@ internal static class PluginCall
             progress.WhenStarted(null);
         }
 
-        PluginOutcome TimedOut(string? unfinished = null) =>
-            new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s{unfinished}");
+        PluginOutcome TimedOut(string? detail) =>
+            new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s{detail}");
 
         async ValueTask<PluginOutcome?> RunAsync(CancellationToken token) => handle is null
             ? await plugin.ExecuteAsync(context, token) : await plugin.AttachAsync(context, handle, token);
@@ -91,6 +96,10 @@ internal static class PluginCall
             return failure.Message;
         }
     }
+
+    // A program that writes its state only at a signal has left none, although its checkpoint's files are saved.
+    private static string Overrun(ActivitySpec spec) => ", and finished before the agent could stop it"
+        + (spec.Checkpoint is null ? "" : ", so it was never asked to bring its checkpoint up to date");
 
     // Stops waiting for a plugin that ignores cancellation, so that its attempt cannot block the agent.
     private static async Task<PluginOutcome?> AwaitOrGiveUpAsync(
