@@ -118,7 +118,7 @@ public sealed record ExecutionOptions
     /// </summary>
     public KeepWorkspaces KeepWorkspaces { get; init; } = KeepWorkspaces.Failed;
 
-    /// <summary>The maximum number of kept workspaces; the oldest are deleted first. Default 20.</summary>
+    /// <summary>How many of the latest workspaces are kept. Older ones stay only to be resumed. Default 20.</summary>
     public int MaxKeptWorkspaces { get; init; } = 20;
 
     /// <summary>

@@ -59,7 +59,8 @@ internal sealed class FailureGroups(string campaign, string agentFlag)
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
 
         // An older agent does not tell which activities can be recreated.
-        bool isPlain = !activity.CannotBeRecreated && PlainPrograms.MayRunBy(activity.Plugin);
+        bool isPlain = !activity.CannotBeRecreated && PlainPrograms.MayRunBy(activity.Plugin)
+            && activity.Name != ProgramActivity.Name;
         string[] debug = isPlain ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];

@@ -55,7 +55,7 @@ public sealed class PluginCallTests
         {
             Id = new ActivityId(CampaignId.Parse("c"), 0),
             Attempt = Attempt.First,
-            Spec = new ActivitySpec { Name = "x", Plugin = plugin.Name, TimeLimit = limit, Checkpoint = new(["state"]) },
+            Spec = new() { Name = "x", Plugin = plugin.Name, TimeLimit = limit, Checkpoint = new(["state"]) },
             Arguments = [],
             WorkingDirectory = "/",
             Inputs = [],
