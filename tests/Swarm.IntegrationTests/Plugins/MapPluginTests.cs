@@ -40,11 +40,30 @@ public sealed class MapPluginTests : IAsyncLifetime
         Assert.Equal(51, lines.Length);
         Assert.StartsWith("7\t2\t0\t", Assert.Single(lines, one => one.StartsWith("7\t", StringComparison.Ordinal)),
             StringComparison.Ordinal);
+        Assert.False(File.Exists(_site.Folders.OutputLog(order.Activity, order.Attempt)));
     }
 
     [Fact]
-    public async Task A_retried_map_runs_only_the_failed_elements()
+    public async Task What_the_elements_print_is_in_the_logs_up_to_their_limit_and_in_the_journal()
     {
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxLogBytes = 20 });
+        const string Line = "echo first; printf 'out\\t{index}'; test {index} != 1 || echo err >&2";
+        RunOrder order =
+            Orders.Single(Spec("map", ["sh", "-c", Line], "elements.tsv", ("count", "3"), ("at-once", "1")));
+        await site.Succeed(order);
+
+        Assert.Equal(
+            "first\nout\t0\nfirst\nou\n[swarm: cut after 20 bytes]\n",
+            await File.ReadAllTextAsync(site.Folders.OutputLog(order.Activity, order.Attempt)));
+        Assert.Equal("err\n", await File.ReadAllTextAsync(site.Folders.ErrorLog(order.Activity, order.Attempt)));
+        string[] lines = site.Read($"campaigns/{order.Activity.Campaign}/make/elements.tsv").TrimEnd().Split('\n');
+        Assert.Equal(["message", "out 0", "err", "out 2"], lines.Select(line => line.Split('\t')[4]));
+    }
+
+    [Fact]
+    public async Task A_retried_map_runs_only_the_failed_elements_also_after_other_failures()
+    {
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxKeptWorkspaces = 1 });
         string count = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} != 3 || test $SWARM_ATTEMPT = 2 && echo 1 > {index}";
         CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "3", ("count", "6")) with
@@ -52,10 +71,27 @@ public sealed class MapPluginTests : IAsyncLifetime
             Outputs = [DataRef.Parse("2"), DataRef.Parse("3")],
             Environment = new Dictionary<string, string> { ["RUNS"] = count },
         });
-        await _site.Fail(Orders.Of(graph, "make"));
-        await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
+        RunOrder first = Orders.Of(graph, "make");
+        await site.Fail(first);
+        await site.Fail(Orders.Single(Orders.Sh("other", "exit 1")));
+        await site.Succeed(Orders.Of(graph, "make", attempt: 2));
 
         Assert.Equal(["0", "1", "2", "3", "3", "4", "5"], (await File.ReadAllLinesAsync(count)).Order());
+        Assert.False(Directory.Exists(site.Folders.Run(first.Activity, first.Attempt)));
+    }
+
+    [Fact]
+    public async Task A_rerun_says_that_the_finished_elements_were_gone()
+    {
+        const string Notice = "all elements had to run, because this agent does not have the finished elements";
+        TestSite site = _net.Add("beta", new ExecutionOptions { MaxKeptWorkspaces = 0 });
+        CampaignGraph graph =
+            Orders.Graph([], Spec("map", ["sh", "-c", "test $SWARM_ATTEMPT = 3"], null, ("count", "1")));
+
+        Assert.DoesNotContain(Notice, (await site.Fail(Orders.Of(graph, "make"))).Message);
+        Assert.Contains(Notice, (await site.Fail(Orders.Of(graph, "make", attempt: 2))).Message);
+        ActivityOutcome last = await site.Start(Orders.Of(graph, "make", attempt: 3));
+        Assert.Contains(Notice, Assert.IsType<ActivityOutcome.Succeeded>(last).Warning);
     }
 
     [Theory]
