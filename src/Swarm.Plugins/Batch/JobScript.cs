@@ -19,8 +19,8 @@ internal sealed class JobScript(string folder)
     /// <summary>The script's exit code if its program has already been started or is no longer wanted.</summary>
     internal const int SkippedExitCode = 75;
 
-    // The shell measures everything except memory. The usage is written before the exit code, which marks the record as
-    // complete. /usr/bin/time must survive the job's signals, or it would report nothing.
+    // /usr/bin/time adds the peak of a process that no sample has seen. The usage is written before the exit code,
+    // which marks the record as complete. /usr/bin/time must survive the job's signals, or it would report nothing.
     private const string Run = $$"""
         run() { swarm_exec "$@"; }
         if [ -x /usr/bin/time ] && [ "$swarm_heed" ]; then
@@ -183,6 +183,7 @@ internal sealed class JobScript(string folder)
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
+        script.Append(JobSampler.ScriptOf(context.Spec));
         script.Append(SuspensionLog.Start).Append(JobSignals.Functions).Append(Prologue);
 
         // The node's profile may have set these, which override the activity's LANG.

@@ -10,6 +10,7 @@ namespace Swarm.Plugins.Batch;
 internal static class SuspensionLog
 {
     /// <summary>The lines that start the loop, if this shell can receive the signal that ends it.</summary>
+    /// <remarks>They follow those of <see cref="JobSampler"/>, whose report joins an exit record.</remarks>
     internal const string Start = """
         swarm_watch() {
           swarm_over=; trap 'swarm_over=yes' ALRM
@@ -22,11 +23,12 @@ internal static class SuspensionLog
             sleep 1 &
             [ "$swarm_over" ] || wait $! || [ $? -gt 128 ] || return
             [ -z "$swarm_over" ] || { kill -s KILL $!; wait; }
+            [ "$swarm_over" ] || swarm_sample
           done
         }
         swarm_watcher=; trap 'swarm_watcher=0' ALRM; kill -s ALRM $$; trap - ALRM
         if [ "$swarm_watcher" ] && read -r swarm_was _ </proc/uptime; then
-          (exec </dev/null >/dev/null 2>&1; swarm_watch) &
+          (exec </dev/null >/dev/null 2>&1; swarm_watch; [ -s "$swarm_ended" ] && swarm_report >>"$swarm_ended") &
           swarm_watcher=$!
         fi
         swarm_unwatch() {

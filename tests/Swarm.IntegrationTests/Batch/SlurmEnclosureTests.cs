@@ -257,7 +257,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     {
         const long Bytes = 60 << 20;
         TestSite site = _net.Add("alpha");
-        ActivitySpec job = Job("head -c 60M /dev/zero | tail -c 60M > x; exit $CODE", ("elements", "2"));
+        ActivitySpec job = Job("head -c 60M /dev/zero | tail -c 60M > x; sleep 4; exit $CODE", ("elements", "2"));
         ActivityOutcome good = await site.Start(Orders.Single(job with
         {
             Environment = new Dictionary<string, string> { ["CODE"] = "0" },
@@ -277,6 +277,23 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
             Assert.InRange(usage.PeakMemoryBytes, Bytes, 2 * Bytes);
             Assert.InRange(usage.CpuMicros, 10_000, 60_000_000);
         });
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
+    [Trait("Tier", "Full")]
+    public async Task The_peak_of_a_job_covers_its_sandbox_and_is_unknown_with_srun()
+    {
+        const string Line =
+            "for i in 1 2; do head -c 30M /dev/zero | tail -c 30M | { head -c 1 >/dev/null; sleep 4; } & done; wait";
+        TestSite site = _net.Add("alpha");
+
+        ActivityOutcome[] outcomes = await Task.WhenAll(
+            site.Start(Orders.Single(Job(Line, ("sandbox", "yes")))),
+            site.Start(Orders.Single(Job(Line, ("launcher", "srun")))));
+
+        ProgramUsage[] used = [.. outcomes.Select(one => Assert.IsType<ActivityOutcome.Succeeded>(one).Figures.Usage)];
+        Assert.InRange(used[0].PeakMemoryBytes, 60 << 20, 120 << 20);
+        Assert.Equal(ProgramUsage.None, used[1]);
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "podman", "runc")]

@@ -35,7 +35,8 @@ internal static class AttemptLimits
                 facts.Add($"limit {spec.Resources.MemoryBytes / Mebibyte:0.#} MiB");
             }
 
-            if (usage.PeakMemoryBytes > 0)
+            // A figure well below the limit is that of other elements, or was sampled before the program grew.
+            if (usage.PeakMemoryBytes > 0.95 * spec.Resources.MemoryBytes)
             {
                 facts.Add($"peak {usage.PeakMemoryBytes / Mebibyte:0.#} MiB");
             }

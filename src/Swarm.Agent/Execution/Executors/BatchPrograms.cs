@@ -21,7 +21,8 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
     private Container? _container;
     private string? _moduleCommand;
 
-    public ProgramUsage Usage { get; private set; } = ProgramUsage.None;
+    /// <summary>Only the plugin knows what its jobs have used. The client commands are no part of them.</summary>
+    public ProgramUsage Usage => ProgramUsage.None;
 
     public string? StandardInputPath { get; private set; }
 
@@ -92,15 +93,19 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
         return (enclosure, _container is null ? seen : JobEnvironment.Of(seen, Workspace.Order.Spec, Options, null));
     }
 
-    public PluginOutcome Explain(PluginOutcome outcome) =>
-        JobStreams.Check(JobEnclosure.Explain(outcome, Workspace), Workspace, Options.MaxLogBytes) with
+    public PluginOutcome Explain(PluginOutcome outcome)
+    {
+        // A launcher starts a container for each task, and the largest of them is not the job.
+        ProgramUsage containers = ConmonUsageSampler.Read(Workspace);
+        bool hasTasks = Workspace.Order.Spec.Options.ContainsKey("launcher");
+        return JobStreams.Check(JobEnclosure.Explain(outcome, Workspace), Workspace, Options.MaxLogBytes) with
         {
-            Usage = outcome.Usage.Plus(ConmonUsageSampler.Read(Workspace)),
+            Usage = outcome.Usage.Plus(hasTasks ? containers with { PeakMemoryBytes = 0 } : containers),
         };
+    }
 
     public string TakeWarning() => KilledMark.TakeWarning(Workspace, killed: null);
 
-    /// <summary>Only the plugin knows what its jobs have recorded. The client commands alone would mislead.</summary>
     public ProgramUsage UsageUntil(OperationCanceledException cancellation) =>
         ProgramStoppedException.UsageOf(cancellation);
 
@@ -113,13 +118,7 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
             confinement = _confinement ??= runner.Limits.Take(0, []);
         }
 
-        ProcessResult result = await runner.RunAsync(process, confinement, null, cancellationToken);
-        lock (_gate)
-        {
-            Usage = Usage.Plus(result.Usage);
-        }
-
-        return result;
+        return await runner.RunAsync(process, confinement, null, cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
