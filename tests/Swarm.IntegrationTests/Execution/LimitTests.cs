@@ -113,6 +113,33 @@ public sealed class LimitTests : IAsyncLifetime
         Assert.InRange(usage.WrittenBytes, 300 * MebiByte, 2000 * MebiByte);
     }
 
+    [RequiresTool("bwrap")]
+    [Trait("Tier", "Full")]
+    public async Task The_usage_of_a_sandboxed_map_covers_the_elements_that_run_together()
+    {
+        TickedTime time = new();
+        _net.ProgramTime = time;
+        TestSite site = _net.Add("alpha");
+        const string Line = "head -c 50M /dev/zero | tail -c 50M | "
+            + "(head -c 1; : > held{index}; until [ -e go ]; do sleep 0.1; done) > /dev/null";
+        RunOrder order = Orders.Single(
+            Orders.Spec("map", ["sh", "-c", Line], null, ("count", "2"), ("at-once", "2"), ("sandbox", "yes")) with
+            {
+                Resources = new Resources(2000),
+            });
+        string work = Path.Combine(site.Folders.Run(order.Activity, order.Attempt), "view", "make");
+        Task<ActivityOutcome> run = site.Start(order);
+        await TempFolder.WaitForFileAsync(Path.Combine(work, "held0"));
+        await TempFolder.WaitForFileAsync(Path.Combine(work, "held1"));
+
+        time.Tick();
+        File.WriteAllText(Path.Combine(work, "go"), "");
+
+        ProgramUsage usage = Assert.IsType<ActivityOutcome.Succeeded>(await run).Figures.Usage;
+        Assert.InRange(usage.PeakMemoryBytes, 100 * MebiByte, 200 * MebiByte);
+        Assert.InRange(usage.ReadBytes, 100 * MebiByte, 400 * MebiByte);
+    }
+
     // Every attempt that ends reaps zombies, and conmon may exit before its own attempt waits for it.
     [Theory]
     [InlineData(false)]

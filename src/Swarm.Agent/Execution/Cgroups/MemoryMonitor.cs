@@ -71,6 +71,10 @@ internal sealed class MemoryMonitor : IDisposable
     internal (long PeakBytes, bool WasKilled) SampleOf(int pid) =>
         _programs.TryGetValue(pid, out Watched? watched) ? (watched.PeakBytes, watched.WasKilled) : (0, false);
 
+    /// <summary>A program's CPU time and bytes at the last sample. Bubblewrap passes none on when it exits.</summary>
+    internal ProgramUsage UsageOf(int pid) =>
+        _programs.TryGetValue(pid, out Watched? watched) ? watched.Usage : ProgramUsage.None;
+
     /// <summary>Kills the programs of one attempt.</summary>
     internal void KillAll(Confinement confinement)
     {
@@ -170,12 +174,15 @@ internal sealed class MemoryMonitor : IDisposable
 
     private static void Enforce(Confinement confinement, (Watched Watched, long Bytes)[] programs)
     {
+        // The programs of an attempt, such as the elements of a map, share its request and therefore its peak.
+        long total = programs.Sum(one => one.Bytes);
         foreach ((Watched watched, long held) in programs)
         {
-            watched.PeakBytes = Math.Max(watched.PeakBytes, held);
+            watched.PeakBytes = Math.Max(watched.PeakBytes, confinement == Confinement.None ? held : total);
+            watched.Usage = watched.Usage.AtLeast(TreeUsage.Of(watched.Program.Pid));
         }
 
-        if (confinement.MemoryBytes == 0 || programs.Sum(one => one.Bytes) <= confinement.MemoryBytes
+        if (confinement.MemoryBytes == 0 || total <= confinement.MemoryBytes
             || confinement.Cgroup is { IsEnforcing: true })
         {
             return;
@@ -211,6 +218,8 @@ internal sealed class MemoryMonitor : IDisposable
         internal Confinement Confinement { get; } = confinement;
 
         internal long PeakBytes { get; set; }
+
+        internal ProgramUsage Usage { get; set; } = ProgramUsage.None;
 
         internal bool WasKilled { get; set; }
     }

@@ -168,7 +168,8 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
             : wasKilled || confinement.HasNewOomKills() ? ProcessEnd.OutOfMemory
             : exit.Signal == 0 ? ProcessEnd.Exited
             : ProcessEnd.Signaled;
-        ProgramUsage usage = exit.Usage.AtLeast(beforeStop ?? ProgramUsage.None);
+        ProgramUsage usage =
+            exit.Usage.AtLeast(beforeStop ?? ProgramUsage.None).AtLeast(Limits.Watch.UsageOf(child.Pid));
 
         // A cgroup can kill a program between two samples, which then miss that it has reached its limit.
         seenBytes = end != ProcessEnd.OutOfMemory
