@@ -17,7 +17,7 @@ internal static class ResourceAdvisor
         (int cores, long memory, int gpus, long limit) = (0, 0, 0, 0);
         (long peak, long longest, int runs, bool ranOutOfMemory, bool timedOut) = (0, 0, 0, false, false);
         List<long> used = [];
-        bool isPartial = false;
+        (bool isPartial, bool lacksPeak) = (false, false);
         foreach (TracedActivity activity in activities)
         {
             Resources needs = activity.Definition.Needs;
@@ -39,6 +39,7 @@ internal static class ResourceAdvisor
                 if (attempt.Outcome() == AttemptOutcome.Succeeded)
                 {
                     runs++;
+                    lacksPeak |= attempt.Figures is not { Usage.PeakMemoryBytes: > 0 };
                     longest = Math.Max(longest, attempt.RunMicros(nowMicros));
                     if (attempt.Figures is { RunMicros: >= MinMeasuredRunMicros, Usage.CpuMicros: > 0 } figures)
                     {
@@ -57,7 +58,9 @@ internal static class ResourceAdvisor
         baseline = runs < KindBaseline.EnoughRuns ? baseline : null;
         List<string> reasons = [];
         Resources suggested = new(
-            Cores(use, isPartial, reasons), Memory(use, baseline, ranOutOfMemory, runs > 0, isPartial, reasons), gpus);
+            Cores(use, isPartial, reasons),
+            Memory(use, baseline, ranOutOfMemory, runs > 0, isPartial || lacksPeak, reasons),
+            gpus);
         long time = TimeLimit(use, baseline, timedOut, reasons);
         return reasons.Count == 0 ? use : use with
         {

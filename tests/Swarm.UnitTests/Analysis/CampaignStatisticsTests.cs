@@ -140,6 +140,16 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void A_run_without_a_peak_keeps_the_request_of_its_step()
+    {
+        Resources needs = new(1000, 8L << 30);
+        _campaign.Succeed(_campaign.Add("work-1", needs), usage: new(0, 100 * Mebibyte));
+        _campaign.Succeed(_campaign.Add("work-2", needs));
+
+        Assert.Equal("", Assert.Single(CampaignStatistics.Of(_campaign.Trace()).Resources).Suggestion);
+    }
+
+    [Fact]
     public void A_late_result_is_neither_a_wait_nor_work()
     {
         _campaign.SucceedLate(_campaign.Add("work"), seconds: 20, delay: 56);
