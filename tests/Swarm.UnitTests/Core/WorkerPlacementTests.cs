@@ -77,6 +77,19 @@ public sealed class WorkerPlacementTests
         }).ToArray());
     }
 
+    [Theory]
+    [InlineData(StatusCause.WallTimeEnded, false)]
+    [InlineData(StatusCause.None, true)]
+    public void A_lost_run_pauses_its_worker_unless_a_warning_signal_ended_it(StatusCause cause, bool pauses)
+    {
+        WorkerNode node = Node(1);
+        ActivityOutcome lost = new ActivityOutcome.Released(ErrorCode.JobLost, "") { Facts = StatusFacts.Of(cause) };
+
+        WorkerTable.PauseIfBroken(node, new(new(CampaignId.Parse("c"), 0), new(1), lost), default);
+
+        Assert.Equal(pauses, node.PausedUntil != default);
+    }
+
     private static WorkerNode Node(int cores, long micros = 0) =>
         new(new AgentInput.WorkerJoined("w", new WorkerShape("g", new Resources(1000 * cores)), micros), 0, default);
 

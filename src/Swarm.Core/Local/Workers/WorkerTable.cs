@@ -257,7 +257,10 @@ internal sealed class WorkerTable(
         // One activity that is too large for the disk must not keep the others away.
         ActivityId? before = node.TooLarge;
         node.TooLarge = result.Outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull } ? result.Activity : null;
-        if (result.Outcome is ActivityOutcome.Released { Code: ErrorCode.JobLost }
+
+        // A worker goes on after a warning signal, and leaves by itself when its time is over.
+        if (result.Outcome is ActivityOutcome.Released
+            { Code: ErrorCode.JobLost, Facts.Cause: not StatusCause.WallTimeEnded }
             || (before is not null && node.TooLarge is not null && before != node.TooLarge))
         {
             node.PausedUntil = now.Plus(PauseMicros);
