@@ -46,7 +46,7 @@ internal sealed class Setback
 
     internal long Micros => Attempt?.EndedMicros ?? Activity.SinceMicros;
 
-    internal long BadputMicros => Attempt?.BusyMicros(0) ?? 0;
+    internal long BadputMicros => Attempt is { } attempt && attempt.IsBadput(Activity) ? attempt.BusyMicros(0) : 0;
 
     /// <summary>Whether a finding accounts for it already.</summary>
     internal bool IsExplained { get; set; }

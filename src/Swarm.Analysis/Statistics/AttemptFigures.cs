@@ -35,4 +35,8 @@ public static class AttemptFigures
     public static bool IsWasted(this TracedAttempt attempt, TracedActivity activity) =>
         attempt.Outcome() is not (AttemptOutcome.Open or AttemptOutcome.ReuseCheck)
         && !(activity.State == ActivityState.Completed && ReferenceEquals(attempt, activity.Latest));
+
+    /// <summary>Whether its time was lost: it left neither a result nor a new checkpoint.</summary>
+    internal static bool IsBadput(this TracedAttempt attempt, TracedActivity activity) =>
+        attempt.IsWasted(activity) && !attempt.Facts.HasSavedCheckpoint;
 }

@@ -21,7 +21,7 @@ internal sealed class GroupAccumulator(string name, string plugin, long nowMicro
         long busy = attempt.BusyMicros(nowMicros);
         _attempts = _attempts.Plus(outcome);
         _busy += busy;
-        _badput += attempt.IsWasted(activity) ? busy : 0;
+        _badput += attempt.IsBadput(activity) ? busy : 0;
         _staging += attempt.StageMicros(nowMicros);
         _staged = Saturating.Add(_staged, attempt.Figures?.StagedBytes ?? 0);
         if (outcome == AttemptOutcome.ReuseCheck)

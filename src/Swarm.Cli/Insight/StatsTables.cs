@@ -63,7 +63,7 @@ internal static class StatsTables
         new("stagingMicros", "", one => Raw(one.Run.StageMicros(trace.UntilMicros))),
         new("runMicros", "", one => Raw(one.Run.RunMicros(trace.UntilMicros))),
         new("cumulativeMicros", "", one => Raw(one.Run.BusyMicros(trace.UntilMicros))),
-        new("badputMicros", "", one => Raw(one.Run.IsWasted(one.Of) ? one.Run.BusyMicros(trace.UntilMicros) : 0)),
+        new("badputMicros", "", one => Raw(one.Run.IsBadput(one.Of) ? one.Run.BusyMicros(trace.UntilMicros) : 0)),
         new("requestedMilliCores", "", one => Raw(one.Of.Definition.Needs.MilliCores)),
         new("requestedMemoryBytes", "", one => Raw(one.Of.Definition.Needs.MemoryBytes)),
         new("cpuMicros", "", one => Optional(one.Run.Figures?.Usage.CpuMicros)),

@@ -150,6 +150,19 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void An_attempt_that_saved_a_checkpoint_is_not_wasted()
+    {
+        int step = _campaign.Fail(_campaign.Add("step"), "crashed", seconds: 2);
+        _campaign.Facts = new StatusFacts { HasSavedCheckpoint = true };
+        _campaign.Fail(step, "stopped", code: ErrorCode.TimedOut, seconds: 60);
+        _campaign.Facts = null;
+        _campaign.Succeed(step);
+
+        Assert.Equal(2 * Second, CampaignStatistics.Of(_campaign.Trace()).Total.BadputMicros);
+        Assert.Equal(2 * Second, _campaign.Findings(ActivityState.Completed).Sum(finding => finding.BadputMicros));
+    }
+
+    [Fact]
     public void A_late_result_is_neither_a_wait_nor_work()
     {
         _campaign.SucceedLate(_campaign.Add("work"), seconds: 20, delay: 56);

@@ -133,7 +133,7 @@ internal sealed partial class StatisticsTool(RunState state)
         [
             ("Workflow wall time", _traces.Sum(trace => trace.UntilMicros - trace.SubmittedMicros)),
             ("Cumulative job wall time", _tries.Sum(one => one.RunMicros)),
-            ("Cumulative job badput wall time", _tries.Where(one => one.IsWasted).Sum(one => one.RunMicros)),
+            ("Cumulative job badput wall time", _tries.Where(one => one.IsBadput).Sum(one => one.RunMicros)),
         ];
         return "\n" + string.Concat(times.Select(time => $"{time.Label,-32}: {Seconds(time.Micros)} secs\n"));
     }
@@ -158,5 +158,7 @@ internal sealed partial class StatisticsTool(RunState state)
         internal bool IsOpen => Attempt.IsOpen;
 
         internal bool IsWasted => Attempt.IsWasted(Job);
+
+        internal bool IsBadput => Attempt.IsBadput(Job);
     }
 }
