@@ -10,8 +10,43 @@ internal static class ResourceAdvisor
     private const long NotableMemoryBytes = 256 * Mebibyte;
     private const long MinMeasuredRunMicros = 1_000_000;
     private const double Headroom = 1.5;
+    private const int MaxRequestsShown = 5;
 
+    /// <summary>The figures of a kind. If its activities differ in their requests, each is judged apart.</summary>
     internal static ResourceUse Of(
+        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindBaseline? baseline, long nowMicros)
+    {
+        ResourceUse whole = Compare(kind, activities, baseline, nowMicros);
+        TracedActivity[][] requests =
+        [
+            .. activities.GroupBy(one => (one.Definition.Needs, one.Definition.TimeLimitMicros))
+                .Select(same => same.ToArray()),
+        ];
+        if (requests.Length <= 1)
+        {
+            return whole;
+        }
+
+        // The baseline mixes the requests too.
+        string[] advice =
+        [
+            .. from same in requests
+               let suggestion = Compare(kind, same, null, nowMicros).Suggestion
+               where suggestion.Length > 0
+               orderby same.Any(one => one.State == ActivityState.Failed) descending
+               select $"({Printable.Of(same[0].Name)}{(same.Length > 1 ? $" and {same.Length - 1} more" : "")}) "
+                   + suggestion,
+        ];
+        return whole with
+        {
+            Suggested = null,
+            SuggestedTimeLimitMicros = 0,
+            Suggestion = string.Join("; ", advice.Take(MaxRequestsShown))
+                + (advice.Length > MaxRequestsShown ? $"; and {advice.Length - MaxRequestsShown} more" : ""),
+        };
+    }
+
+    private static ResourceUse Compare(
         ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindBaseline? baseline, long nowMicros)
     {
         (int cores, long memory, int gpus, long limit) = (0, 0, 0, 0);

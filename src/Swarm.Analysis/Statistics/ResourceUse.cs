@@ -14,10 +14,10 @@ public sealed record ResourceUse(ActivityKind Kind, Resources Requested, long Ti
 
     public long LongestRunMicros { get; init; }
 
-    /// <summary>A better request; null if the present one is adequate or too little was measured.</summary>
+    /// <summary>A better request for all; null if theirs differ or are adequate, or too little was measured.</summary>
     public Resources? Suggested { get; init; }
 
-    /// <summary>A better time limit; 0 if the present one is adequate.</summary>
+    /// <summary>A better time limit for all; 0 if their requests differ or the limit is adequate.</summary>
     public long SuggestedTimeLimitMicros { get; init; }
 
     /// <summary>The reasons for the suggestions and the call that applies them; empty if there are none.</summary>

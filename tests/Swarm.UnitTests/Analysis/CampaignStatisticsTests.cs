@@ -163,6 +163,20 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void Jobs_of_one_transformation_are_judged_by_their_own_requests()
+    {
+        ScriptedCampaign workflow = new() { IsFromPegasus = true };
+        workflow.Succeed(workflow.Add("sh-wide", new Resources(4000), 120));
+        workflow.Fail(workflow.Add("sh-slow", Resources.OneCore, 60), "late", code: ErrorCode.TimedOut, seconds: 60);
+        workflow.Fail(workflow.Add("sh-big", new Resources(1000, 100 * Mebibyte)), "big", code: ErrorCode.OutOfMemory);
+
+        Assert.Equal(
+            "(sh-slow) exceeded its time limit of 1 min: use pegasus.maxwalltime=2; "
+            + "(sh-big) ran out of memory: use pegasus.cores=1, pegasus.memory=160MB",
+            Assert.Single(CampaignStatistics.Of(workflow.Trace()).Resources).Suggestion);
+    }
+
+    [Fact]
     public void A_late_result_is_neither_a_wait_nor_work()
     {
         _campaign.SucceedLate(_campaign.Add("work"), seconds: 20, delay: 56);
