@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Swarm.Agent.Wire;
 using Swarm.Cli.Agent;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
@@ -19,6 +20,31 @@ public sealed class ClusterJobTests
     [MemberData(nameof(Scenarios))]
     public void Batch_jobs_have_the_right_limits_on_number_size_and_walltime(string name) =>
         Assert.Null(Record.Exception(() => ClusterCommand.Run(name)));
+
+    [Fact]
+    public void The_next_free_place_goes_to_the_owner_who_has_no_jobs()
+    {
+        SoloSwarm solo = new(plugins: ["slurm"], clusterPlugins: ["slurm"]);
+        Submit("ann", Capabilities.MaxClusterJobs + 30);
+        Submit("bob", 1);
+        Assert.Equal(Capabilities.MaxClusterJobs, solo.Runs.Count);
+
+        solo.End(solo.Runs[0], OutputManifest.Empty);
+        solo.Pass(2_000_000);
+
+        Assert.Equal("bob-0", Assert.Single(solo.Runs.Skip(Capabilities.MaxClusterJobs)).Spec.Name);
+
+        void Submit(string owner, int count)
+        {
+            ActivitySpec[] jobs =
+            [
+                .. Enumerable.Range(0, count).Select(i => new ActivitySpec { Name = $"{owner}-{i}", Plugin = "slurm" }),
+            ];
+            CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(owner), owner, jobs, []);
+            solo.Append(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])) { Owner = new CampaignOwner(owner, []) });
+            solo.Pass(5_000_000);
+        }
+    }
 
     [Theory]
     [InlineData("Gpus", true)]

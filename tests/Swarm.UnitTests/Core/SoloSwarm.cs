@@ -27,13 +27,14 @@ internal sealed class SoloSwarm
 
     internal SoloSwarm(
         Func<RecordedProcess, InputRecorder>? record = null, AllowPolicy? allow = null, long lastsMicros = 0,
-        Resources? offers = null, string[]? plugins = null)
+        Resources? offers = null, string[]? plugins = null, string[]? clusterPlugins = null)
     {
         Settings = new()
         {
             Capabilities = new Capabilities(plugins ?? ["noop"], [], [], offers ?? Resources.OneCore, 1000)
             {
                 Allow = allow ?? AllowPolicy.AllUsers,
+                ClusterPlugins = clusterPlugins ?? [],
                 EndsMicros = lastsMicros == 0 ? 0 : Epoch + lastsMicros,
             },
             PublicKey = FakeSignatures.KeyOf(_id),
