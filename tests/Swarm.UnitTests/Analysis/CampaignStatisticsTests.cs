@@ -140,6 +140,43 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void A_run_without_a_peak_keeps_the_request_of_its_step()
+    {
+        Resources needs = new(1000, 8L << 30);
+        _campaign.Succeed(_campaign.Add("work-1", needs), usage: new(0, 100 * Mebibyte));
+        _campaign.Succeed(_campaign.Add("work-2", needs));
+
+        Assert.Equal("", Assert.Single(CampaignStatistics.Of(_campaign.Trace()).Resources).Suggestion);
+    }
+
+    [Fact]
+    public void An_attempt_that_saved_a_checkpoint_is_not_wasted()
+    {
+        int step = _campaign.Fail(_campaign.Add("step"), "crashed", seconds: 2);
+        _campaign.Facts = new StatusFacts { HasSavedCheckpoint = true };
+        _campaign.Fail(step, "stopped", code: ErrorCode.TimedOut, seconds: 60);
+        _campaign.Facts = null;
+        _campaign.Succeed(step);
+
+        Assert.Equal(2 * Second, CampaignStatistics.Of(_campaign.Trace()).Total.BadputMicros);
+        Assert.Equal(2 * Second, _campaign.Findings(ActivityState.Completed).Sum(finding => finding.BadputMicros));
+    }
+
+    [Fact]
+    public void Jobs_of_one_transformation_are_judged_by_their_own_requests()
+    {
+        ScriptedCampaign workflow = new() { IsFromPegasus = true };
+        workflow.Succeed(workflow.Add("sh-wide", new Resources(4000), 120));
+        workflow.Fail(workflow.Add("sh-slow", Resources.OneCore, 60), "late", code: ErrorCode.TimedOut, seconds: 60);
+        workflow.Fail(workflow.Add("sh-big", new Resources(1000, 100 * Mebibyte)), "big", code: ErrorCode.OutOfMemory);
+
+        Assert.Equal(
+            "(sh-slow) exceeded its time limit of 1 min: use pegasus.maxwalltime=2; "
+            + "(sh-big) ran out of memory: use pegasus.cores=1, pegasus.memory=160MB",
+            Assert.Single(CampaignStatistics.Of(workflow.Trace()).Resources).Suggestion);
+    }
+
+    [Fact]
     public void A_late_result_is_neither_a_wait_nor_work()
     {
         _campaign.SucceedLate(_campaign.Add("work"), seconds: 20, delay: 56);
