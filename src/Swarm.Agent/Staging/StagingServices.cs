@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
@@ -41,7 +42,7 @@ internal sealed class StagingServices(
 
     internal LeftoverStore Leftovers { get; } = new(fabric.Folders, time);
 
-    internal ResumableWorkspaces Resumable { get; } = new(fabric.Folders, time);
+    internal ResumableWorkspaces Resumable { get; } = new(() => DiskFailure.FreeBytes(fabric.Folders.Runs), time);
 
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
     internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, time);

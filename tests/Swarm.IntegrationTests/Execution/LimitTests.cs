@@ -4,6 +4,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
@@ -129,8 +130,9 @@ public sealed class LimitTests : IAsyncLifetime
             });
         string work = Path.Combine(site.Folders.Run(order.Activity, order.Attempt), "view", "make");
         Task<ActivityOutcome> run = site.Start(order);
-        await TempFolder.WaitForFileAsync(Path.Combine(work, "held0"));
-        await TempFolder.WaitForFileAsync(Path.Combine(work, "held1"));
+        await Until.HoldsAsync(
+            () => Directory.Exists(work) && Directory.GetFiles(work, "held?").Length == 2, TimeSpan.FromMinutes(1),
+            "both elements hold their memory");
 
         time.Tick();
         File.WriteAllText(Path.Combine(work, "go"), "");

@@ -99,7 +99,7 @@ public sealed class WorkspaceRetentionTests : IDisposable
     private (WorkspaceRetention Kept, ResumableWorkspaces Resumable) Start(int maxKept = 1)
     {
         using RunRecords records = new(_folders);
-        ResumableWorkspaces resumable = new(_folders, _time) { FreeBytes = () => _freeBytes };
+        ResumableWorkspaces resumable = new(() => _freeBytes, _time);
         ExecutionOptions options = new() { MaxKeptWorkspaces = maxKept };
         return (new WorkspaceRetention(options, _folders, records, resumable, _time), resumable);
     }

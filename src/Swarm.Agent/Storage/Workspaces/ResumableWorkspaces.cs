@@ -7,7 +7,7 @@ namespace Swarm.Agent.Storage.Workspaces;
 /// Receives the workspaces that are no longer kept for debugging, and deletes them unless a later attempt may continue
 /// in them. Finished elements and jobs are results, so time and disk space limit them, and not other failures.
 /// </summary>
-internal sealed class ResumableWorkspaces(AgentFolders folders, TimeProvider time)
+internal sealed class ResumableWorkspaces(Func<long> freeBytes, TimeProvider time)
 {
     // Each workspace counts this much more, which bounds their number too.
     private const long EntryBytes = 1 << 20;
@@ -18,8 +18,6 @@ internal sealed class ResumableWorkspaces(AgentFolders folders, TimeProvider tim
     private readonly Lock _gate = new();
     private readonly List<Entry> _held = [];
     private readonly List<ActivityId> _claimed = [];
-
-    internal Func<long> FreeBytes { get; init; } = () => DiskFailure.FreeBytes(folders.Runs);
 
     /// <summary>Deletes a workspace, now or when no attempt needs it any more.</summary>
     /// <param name="mayStay">Whether it may wait for an attempt that has not begun.</param>
@@ -83,12 +81,12 @@ internal sealed class ResumableWorkspaces(AgentFolders folders, TimeProvider tim
         newestFirst.Reverse();
         HashSet<Entry> due = [.. newestFirst.Where(IsExpired)];
         long totalBytes = newestFirst.Sum(one => one.SizeBytes);
-        if (totalBytes > (FreeBytes() + totalBytes) / DiskParts)
+        if (totalBytes > (freeBytes() + totalBytes) / DiskParts)
         {
             // Some may have been deleted with their campaigns.
             due.UnionWith(newestFirst.Where(one => !IsWanted(one)));
             newestFirst.RemoveAll(due.Contains);
-            long room = (FreeBytes() + newestFirst.Sum(one => one.SizeBytes)) / DiskParts;
+            long room = (freeBytes() + newestFirst.Sum(one => one.SizeBytes)) / DiskParts;
             foreach (Entry one in newestFirst)
             {
                 if (one.SizeBytes > room)
