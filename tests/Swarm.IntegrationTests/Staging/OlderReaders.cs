@@ -10,9 +10,13 @@ internal static class OlderReaders
     internal static void AssertAgree(ActivityOutcome outcome)
     {
         (ErrorCode code, string text) = outcome.Status;
+
+        // 0.4.0 has no finding for this cause, and reports the exit code with the hint.
+        StatusFacts known = outcome.Facts.Cause == StatusCause.ParallelLaunch
+            ? outcome.Facts with { Cause = StatusCause.None } : outcome.Facts;
         Assert.True(
-            Conclude(outcome.Facts) == Conclude(outcome.AsRead().Facts),
-            $"its facts give {Conclude(outcome.Facts)}, and its text {Conclude(outcome.AsRead().Facts)}: {text}");
+            Conclude(known) == Conclude(outcome.AsRead().Facts),
+            $"its facts give {Conclude(known)}, and its text {Conclude(outcome.AsRead().Facts)}: {text}");
 
         // A secret that is masked in the message must not stay in the facts.
         Assert.All(outcome.Facts.Output.Split('\n'), line => Assert.Contains(line, text, StringComparison.Ordinal));
