@@ -242,20 +242,20 @@ public sealed class LimitTests : IAsyncLifetime
             new FileInfo(site.Folders.OutputLog(order.Activity, order.Attempt)).Length, MebiByte, MebiByte + 100);
     }
 
-    /// <summary>A clock whose periodic timers fire only when the test says so. One-shot timers are real.</summary>
+    /// <summary>A clock on which a timer that starts idle, as the sampler's does, fires only on a tick.</summary>
     private sealed class TickedTime : TimeProvider
     {
         private readonly List<Action> _ticks = [];
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            if (period <= TimeSpan.Zero)
+            if (dueTime != Timeout.InfiniteTimeSpan)
             {
                 return base.CreateTimer(callback, state, dueTime, period);
             }
 
             _ticks.Add(() => callback(state));
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+            return base.CreateTimer(_ => { }, null, dueTime, period);
         }
 
         internal void Tick() => _ticks.ForEach(tick => tick());
