@@ -59,9 +59,11 @@ internal sealed class ProgramRun(TestSwarm swarm, HistoryAgents agents, Campaign
         (string[] arguments, KeyValuePair<string, string?>[] variables) = files.WriteGrowing(round);
         string through = round.HarmsAgents ? $"{agents.Victim},{Round.Founder}" : Round.Founder;
         string[] detach = _isDetached ? ["--detach"] : [];
+
+        // A run in the background of a script inherits an ignored SIGINT.
         _commands.Add(swarm.Home.Start(
-            ["campaign", "run", files.Campaign, "--id", Campaign, "--agent", through, .. detach, "--", .. arguments],
-            variables));
+            new AgentLaunchOptions(["env", "--default-signal=INT"], variables, []),
+            ["campaign", "run", files.Campaign, "--id", Campaign, "--agent", through, .. detach, "--", .. arguments]));
         if (_isDetached)
         {
             (await Command.WaitAsync(s_timeout)).AssertSuccess();
