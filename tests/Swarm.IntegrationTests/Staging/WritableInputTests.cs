@@ -45,6 +45,8 @@ public sealed class WritableInputTests : IAsyncLifetime
     [InlineData("bash: line 1: copy: Permission denied", true)]
     [InlineData("PermissionError: [Errno 13] Permission denied: 'x'", true)]
     [InlineData("rm: cannot remove 'x': Device or resource busy", true)]
+    [InlineData("tar: x: file changed as we read it", true)]
+    [InlineData("tar: /etc/x: file changed as we read it", false)]
     [InlineData("bash: line 1: /etc/x: Permission denied", false)]
     [InlineData("x: malformed header", false)]
     public async Task A_failure_on_a_shared_input_names_the_remedy(string error, bool isNamed)

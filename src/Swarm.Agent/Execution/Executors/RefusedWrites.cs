@@ -6,10 +6,11 @@ using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Execution.Executors;
 
-/// <summary>Finds in a program's error output that it could not change a shared input, and names the remedy.</summary>
+/// <summary>Finds in a program's error output that a shared input has made it fail, and names the remedy.</summary>
 internal sealed partial class RefusedWrites(StagedInputs inputs)
 {
     private const int MaxNames = 2000;
+    private const string TarChange = "file changed as we read it";
 
     private Workspace Workspace => inputs.Layout.Workspace;
 
@@ -17,9 +18,19 @@ internal sealed partial class RefusedWrites(StagedInputs inputs)
         ? ".Reads(\"reads.gz\".Writable())" : "{file.Writable()} at each mention in the step's script");
 
     /// <summary>The hint for the message of a failure; null if it has another cause.</summary>
-    internal string? HintFor(string message) => Workspace.Order.Spec.Inputs.Any(input => !input.IsWritable)
-        && Find(message.Split('\n', '\0').Where(line => PossibleRefusal().IsMatch(line))) is { } name
-            ? $"'{name}' is a shared, read-only input, or a part or copy of one; to change it, {Remedy}" : null;
+    internal string? HintFor(string message)
+    {
+        string[] lines = Workspace.Order.Spec.Inputs.All(input => input.IsWritable) ? [] : message.Split('\n', '\0');
+        if (Find(lines.Where(line => PossibleRefusal().IsMatch(line))) is { } refused)
+        {
+            return $"'{refused}' is a shared, read-only input, or a part or copy of one; to change it, {Remedy}";
+        }
+
+        // Each reader's hard link moves the change time of the file, which tar compares before and after reading.
+        return Find(lines.Where(line => line.Contains(TarChange, StringComparison.Ordinal))) is { } read
+            ? $"'{read}' is a shared input, and tar takes the start or end of another reader for a change; {Remedy}"
+            : null;
+    }
 
     /// <summary>The warning for a script that has gone on regardless, as <c>find -exec</c> does; may be null.</summary>
     internal string? FindWarning(RefusalLines lines)
