@@ -8,7 +8,7 @@
 # It fetches the glibc 2.28 that the native program is linked against.
 FROM docker.io/mambaorg/micromamba:2.3.2 AS micromamba
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 # hadolint ignore=DL3008
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev && rm -rf /var/lib/apt/lists/*
 COPY --from=micromamba /bin/micromamba /usr/local/bin/
@@ -20,8 +20,8 @@ ARG NATIVE_AGENT=true
 RUN scripts/publish.sh /app --portable
 
 # Swarm has its own runtime; this one is for the function plugin and other activities.
-# .NET 10 has no image on Debian; its files run there as they are.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS runtime
+# The files of this runtime run on Debian as they are.
+FROM mcr.microsoft.com/dotnet/aspnet:11.0 AS runtime
 
 # Debian 13, because replicas of the log need nats-server 2.10.23 or later.
 FROM debian:trixie-slim

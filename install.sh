@@ -4,7 +4,7 @@
 #   ./install.sh [--prefix DIR]               installs DIR/bin/swarm and DIR/lib/swarm; DIR is ~/.local by default
 #   ./install.sh [--prefix DIR] --uninstall   removes both; state and results stay
 #
-# It needs the .NET SDK 10. With root it installs missing Debian packages; nats-server needs no root.
+# It needs the .NET SDK 11. With root it installs missing Debian packages; nats-server needs no root.
 # Without gcc or clang, or with NATIVE_AGENT=false, the build is shorter, and agents and commands start more slowly.
 # Exit codes: 0 done · 1 the build or the installation failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
@@ -73,7 +73,7 @@ fi
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 cd "$source"
-dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
+dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 11 is missing; install it and put 'dotnet' on PATH"
 { mkdir -p "$prefix/bin" "$lib" && [ -w "$prefix/bin" ] && touch "$marker"; } 2>/dev/null \
   || die 1 "$prefix cannot be written; choose another --prefix"
 exec 9<"$marker"

@@ -31,7 +31,7 @@ folder=$(realpath -m -- "${folder:-$root/artifacts/package}")
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 cd "$root"
-dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
+dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 11 is missing; install it and put 'dotnet' on PATH"
 mkdir -p "$folder" artifacts || die 1 "$folder cannot be created; name another folder"
 
 name=swarm-$(dotnet msbuild src/Swarm.Cli -getProperty:Version)-$runtime

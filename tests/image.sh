@@ -16,8 +16,8 @@ cd "$(dirname "$0")/.."
 
 image=localhost/swarm-agent
 debian=docker.io/library/debian:trixie-slim
-sdk=mcr.microsoft.com/dotnet/sdk:10.0
-aspnet=mcr.microsoft.com/dotnet/aspnet:10.0
+sdk=mcr.microsoft.com/dotnet/sdk:11.0
+aspnet=mcr.microsoft.com/dotnet/aspnet:11.0
 micromamba=$(sed -n 's/^FROM \(.*\) AS micromamba$/\1/p' Dockerfile)
 home=$PWD/artifacts/image
 work=$(mktemp -d)

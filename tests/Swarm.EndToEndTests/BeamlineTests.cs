@@ -48,7 +48,7 @@ public sealed class BeamlineTests
         // A file moves whole, and everything that an agent fetched is smaller than one beamline's frames.
         long frames = new FileInfo(home.File("example/state/swarm/north/data/frames.bin")).Length;
         Assert.All(["north", "east"], (string agent) => Assert.InRange(
-            JsonDocument.Parse(File.ReadAllText(home.File($"example/results/transfers-{agent}.json"))).RootElement
+            JsonElement.Parse(File.ReadAllText(home.File($"example/results/transfers-{agent}.json")))
                 .EnumerateArray().Sum(link => link.GetProperty("bytes").GetInt64()),
             1,
             frames - 1));

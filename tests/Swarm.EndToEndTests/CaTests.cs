@@ -444,6 +444,6 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     // The first certificate issued is the founding user's.
-    private string User => JsonDocument.Parse(File.ReadLines(Path.Combine(Ca, "issued.jsonl")).First())
-        .RootElement.GetProperty("name").GetString()!;
+    private string User =>
+        JsonElement.Parse(File.ReadLines(Path.Combine(Ca, "issued.jsonl")).First()).GetProperty("name").GetString()!;
 }

@@ -21,7 +21,7 @@ public sealed class CampaignFileTests
             Print(AppContext.GetData("EntryPointFilePath"), AppContext.GetData("EntryPointFileDirectoryPath"));
             Print(self.CustomAttributes.Select(a => $"{a}").Where(a => !a.Contains("Secrets")).Order().ToArray());
             Print(new Microsoft.AspNetCore.Http.PathString("/a b"), Environment.CurrentDirectory);
-            #if DEBUG && TRACE && NET10_0 && NET8_0_OR_GREATER && NETCOREAPP3_1_OR_GREATER
+            #if DEBUG && TRACE && NET11_0 && NET8_0_OR_GREATER && NETCOREAPP3_1_OR_GREATER
             string unset = null;
             throw new InvalidOperationException(unset);
             #endif

@@ -133,9 +133,9 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
         TestHome home = swarm.Home;
-        Directory.CreateDirectory(home.File("package/lib/net10.0"));
+        Directory.CreateDirectory(home.File("package/lib/net11.0"));
         Directory.CreateDirectory(home.File("feed"));
-        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net10.0/xunit.assert.dll"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.assert.dll"));
         home.File("package/checks.nuspec", """
             <package><metadata>
               <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>

@@ -81,7 +81,7 @@ public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) 
         home.File("p/lib/table.txt", "42");
         home.File("p/lib/Google.Protobuf.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework><Version>99.0.0</Version></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework><Version>99.0.0</Version></PropertyGroup>
               <ItemGroup><None Update="table.txt" Link="data/table.txt" CopyToOutputDirectory="Always" /></ItemGroup>
             </Project>
             """);

@@ -456,11 +456,11 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
     public async Task A_function_can_come_from_an_included_file_or_a_package()
     {
         await using TestHome home = new();
-        Directory.CreateDirectory(home.File("package/lib/net10.0"));
+        Directory.CreateDirectory(home.File("package/lib/net11.0"));
         Directory.CreateDirectory(home.File("feed"));
-        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net10.0/xunit.assert.dll"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.assert.dll"));
         File.Copy(
-            typeof(ITestOutputHelper).Assembly.Location, home.File("package/lib/net10.0/xunit.abstractions.dll"));
+            typeof(ITestOutputHelper).Assembly.Location, home.File("package/lib/net11.0/xunit.abstractions.dll"));
         home.File("package/checks.nuspec", """
             <package><metadata>
               <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>

@@ -44,10 +44,11 @@ public sealed class StarterProjectTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_project_runs_with_parameters_and_is_resumed()
+    public async Task The_project_of_an_older_release_runs_with_parameters_and_is_resumed()
     {
         await using TestHome home = new();
         (await home.RunAsync("campaign", "new", "p")).AssertSuccess();
+        home.File("p/campaign.csproj", File.ReadAllText(home.File("p/campaign.csproj")).Replace("net11.0", "net10.0"));
         WriteFeed(home);
         home.File("p/campaign.cs", """
             #:package Constants@1.2.3
@@ -100,7 +101,7 @@ public sealed class StarterProjectTests
                 <Project Sdk="Microsoft.NET.Sdk">
                   <PropertyGroup>
                     <OutputType>{type}</OutputType>
-                    <TargetFramework>net10.0</TargetFramework>
+                    <TargetFramework>net11.0</TargetFramework>
                     <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                   </PropertyGroup>
                   <ItemGroup>{reference}</ItemGroup>

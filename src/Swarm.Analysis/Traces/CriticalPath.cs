@@ -37,7 +37,7 @@ public static class CriticalPath
     // is ready when it is submitted.
     private static IEnumerable<TracedActivity> Before(TracedActivity step, CampaignTrace trace)
     {
-        if (step.Definition.Parents.Any() || (step.AddedMicros > 0 && !step.Definition.IsHook))
+        if (step.Definition.Parents.Count > 0 || (step.AddedMicros > 0 && !step.Definition.IsHook))
         {
             return step.Definition.Parents.Select(parent => trace.Activities[parent]);
         }

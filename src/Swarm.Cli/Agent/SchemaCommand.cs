@@ -10,9 +10,9 @@ internal static class SchemaCommand
     internal static Command Create(CommandBinder binder) => binder.Bind(
         new Command("schema", "Print the JSON Schema of an agent's YAML file, for editors"),
         _ => AgentHost.Options,
-        async (options, context, _) =>
+        async (options, context, token) =>
         {
-            await context.Terminal.Output.WriteLineAsync(SettingsSchema.Of(options));
+            await context.Terminal.Output.WriteLineAsync(SettingsSchema.Of(options), token);
             return ExitCode.Done;
         });
 }

@@ -102,7 +102,7 @@ internal sealed class CampaignProgram : IDisposable
             throw new HostConfigurationException(
                 build.SdkReason is { } reason
                     ? $"'{name}' needs the .NET SDK, because {reason}, and 'dotnet' cannot be run ({missing.Message}). "
-                        + "Install the .NET SDK 10, or add it to PATH."
+                        + "Install the .NET SDK 11, or add it to PATH."
                     : $"'{name}' cannot be started: {missing.Message}",
                 missing);
         }

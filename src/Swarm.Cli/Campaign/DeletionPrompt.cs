@@ -19,7 +19,7 @@ internal static class DeletionPrompt
             return true;
         }
 
-        await terminal.Error.WriteAsync("Continue? [y/N] ");
+        await terminal.Error.WriteAsync("Continue? [y/N] ", cancellationToken);
         if ((await terminal.ReadLineAsync(cancellationToken)).ToUpperInvariant() is "Y" or "YES")
         {
             return true;

@@ -16,10 +16,10 @@ internal static class EditorSdk
     internal const string PropsFile = "Directory.Build.props";
 
     private const string Folder = ".swarm/sdk";
-    private const string DirectivesFile = "editor.targets";
-    private const string ReferenceFile = "reference.targets";
     private const string StampFile = "version";
     private const string Sdk = "Swarm.Sdk";
+
+    private static readonly string[] s_imports = ["editor.targets", "framework.targets", "reference.targets"];
 
     private static string Stamp => AssemblyFile.BuildOf(Sdk);
 
@@ -52,8 +52,7 @@ internal static class EditorSdk
         AddWithReferences(Sdk, assemblies);
         IEnumerable<string> files = assemblies
             .Concat(assemblies.Select(path => Path.ChangeExtension(path, ".xml")).Where(File.Exists))
-            .Append(Path.Combine(SdkReference.Folder, DirectivesFile))
-            .Append(Path.Combine(SdkReference.Folder, ReferenceFile))
+            .Concat(s_imports.Select(file => Path.Combine(SdkReference.Folder, file)))
             .Append(SdkReference.TargetsFile);
         foreach (string file in files)
         {

@@ -39,7 +39,7 @@ internal static class ProgramExitReporter
                 return ExitCode.Usage;
             case NoSdk or NoFittingSdk when program.SdkReason is { } reason:
                 context.Terminal.WriteMessage(
-                    $"'{file.Name}' needs the .NET SDK 10, because {reason}, and 'dotnet' found none. "
+                    $"'{file.Name}' needs the .NET SDK 11, because {reason}, and 'dotnet' found none. "
                     + "Install it; the runtime alone is not enough.");
                 return ExitCode.HostUnfit;
             case > ExitCode.Interrupted:

@@ -13,12 +13,12 @@ namespace Swarm.Cli.Compilation;
 /// </summary>
 internal static class BuiltInCompiler
 {
-    private const int WarningLevel = 10;
+    private const int WarningLevel = 11;
 
     private static readonly string[] s_symbols =
     [
-        "TRACE", "DEBUG", "NET", "NET10_0", "NETCOREAPP",
-        .. "5 6 7 8 9 10".Split(' ').Select(version => $"NET{version}_0_OR_GREATER"),
+        "TRACE", "DEBUG", "NET", "NET11_0", "NETCOREAPP",
+        .. "5 6 7 8 9 10 11".Split(' ').Select(version => $"NET{version}_0_OR_GREATER"),
         .. "1_0 1_1 2_0 2_1 2_2 3_0 3_1".Split(' ').Select(version => $"NETCOREAPP{version}_OR_GREATER"),
     ];
 
@@ -50,7 +50,7 @@ internal static class BuiltInCompiler
         string name, IReadOnlyList<CSharpSource> sources, OutputKind kind, CancellationToken cancellationToken)
     {
         CSharpParseOptions parsing =
-            new CSharpParseOptions(LanguageVersion.CSharp14, DocumentationMode.None, preprocessorSymbols: s_symbols)
+            new CSharpParseOptions(LanguageVersion.CSharp15, DocumentationMode.None, preprocessorSymbols: s_symbols)
                 .WithFeatures([new("FileBasedProgram", "true")]);
         List<SyntaxTree> trees = [];
         foreach (CSharpSource source in sources.Append(ImplicitSource(name)))
@@ -163,7 +163,7 @@ internal static class BuiltInCompiler
             [assembly: System.Reflection.AssemblyFileVersion("1.0.0.0")]
             [assembly: System.Reflection.AssemblyInformationalVersion("1.0.0")]
             [assembly: System.Runtime.Versioning.TargetFramework(
-                ".NETCoreApp,Version=v10.0", FrameworkDisplayName = ".NET 10.0")]
+                ".NETCoreApp,Version=v11.0", FrameworkDisplayName = ".NET 11.0")]
             """));
     }
 

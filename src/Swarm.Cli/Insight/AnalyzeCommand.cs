@@ -58,7 +58,7 @@ internal static class AnalyzeCommand
             }
             else
             {
-                await context.Terminal.Output.WriteAsync(prompt);
+                await context.Terminal.Output.WriteAsync(prompt, cancellationToken);
             }
 
             return ExitCode.Done;

@@ -161,7 +161,7 @@ internal static class GraphCommand
         }
         else
         {
-            await context.Terminal.Output.WriteAsync(text);
+            await context.Terminal.Output.WriteAsync(text, cancellationToken);
         }
 
         return ExitCode.Done;

@@ -12,13 +12,13 @@ internal static class SpreadsheetCsv
 
     internal static void Write(Grid grid, TextWriter target)
     {
-        using CsvWriter csv = new(target, CultureInfo.InvariantCulture, leaveOpen: true);
+        using CsvWriter csv = CsvWriter.Create(target, leaveOpen: true);
         foreach ((string key, _, _, _) in grid.Heads)
         {
             csv.WriteField(key);
         }
 
-        csv.NextRecord();
+        csv.EndRecord();
         foreach (Cell[] row in grid.Rows)
         {
             foreach (Cell cell in row)
@@ -26,10 +26,10 @@ internal static class SpreadsheetCsv
                 csv.WriteField(
                     cell.Value is string text
                         ? Inert(text) : Convert.ToString(cell.Value, CultureInfo.InvariantCulture),
-                    shouldQuote: cell.Value is string);
+                    cell.Value is string ? CsvQuoting.Always : CsvQuoting.WhenNeeded);
             }
 
-            csv.NextRecord();
+            csv.EndRecord();
         }
     }
 

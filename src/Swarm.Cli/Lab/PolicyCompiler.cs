@@ -117,7 +117,7 @@ internal sealed class PolicyCompiler(CommandContext context)
         if (!output.Any(IsError))
         {
             throw new HostConfigurationException(
-                $"'dotnet build' failed for {file.Path}. It needs the .NET SDK 10, and printed:{Describe(output)}");
+                $"'dotnet build' failed for {file.Path}. It needs the .NET SDK 11, and printed:{Describe(output)}");
         }
 
         throw CompileError(file, copy, output);
@@ -154,7 +154,7 @@ internal sealed class PolicyCompiler(CommandContext context)
         catch (Win32Exception missing)
         {
             throw new HostConfigurationException(
-                $"This policy needs 'dotnet' ({missing.Message}). Install the .NET SDK 10, or add it to PATH.",
+                $"This policy needs 'dotnet' ({missing.Message}). Install the .NET SDK 11, or add it to PATH.",
                 missing);
         }
 

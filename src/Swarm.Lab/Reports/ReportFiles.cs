@@ -1,6 +1,5 @@
 using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Swarm.Lab.Reports;
 
@@ -100,7 +99,8 @@ internal static class ReportFiles
 
     private static void WriteCsv(TextWriter text, IEnumerable<object?[]> rows)
     {
-        using CsvWriter csv = new(text, new CsvConfiguration(CultureInfo.InvariantCulture) { NewLine = "\n" }, true);
+        CsvWriterOptions options = new() { NewLine = "\n", Quoting = CsvQuoting.WhenNeededOrWhitespace };
+        using CsvWriter csv = CsvWriter.Create(text, options, leaveOpen: true);
         foreach (object?[] row in rows)
         {
             WriteRow(csv, row);
@@ -121,6 +121,6 @@ internal static class ReportFiles
             });
         }
 
-        csv.NextRecord();
+        csv.EndRecord();
     }
 }

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Swarm.Overlay.Matrices;
 
@@ -38,19 +36,19 @@ internal sealed partial class MatrixRecords
     /// </param>
     internal IEnumerable<string[]> Read(Func<string, bool> isSite)
     {
-        CsvConfiguration configuration = new(CultureInfo.InvariantCulture)
+        CsvReaderOptions options = new()
         {
-            Delimiter = Delimiter.ToString(),
-            AllowComments = true,
-            BadDataFound = null,
-            TrimOptions = Delimiter == ' ' ? TrimOptions.None : TrimOptions.Trim,
-            WhiteSpaceChars = Delimiter == ' ' ? [] : [' '],
+            Separator = Delimiter,
+            HasHeader = false,
+            CommentPrefix = '#',
+            TrimWhitespace = Delimiter != ' ',
+            WhitespaceCharacters = " ",
         };
-        using StringReader reader = new(_text);
-        using CsvParser parser = new(reader, configuration);
-        while (parser.Read())
+        using CsvReader reader = CsvReader.FromText(_text, options);
+        while (reader.Read())
         {
-            string[] cells = [.. parser.Record!.Select(cell => cell.Trim().Trim('\u200B'))
+            string[] cells = [.. Enumerable.Range(0, reader.FieldCount)
+                .Select(column => reader.GetString(column).Trim().Trim('\u200B'))
                 .Where(cell => Delimiter != ' ' || cell.Length > 0)];
             if (cells.Count(cell => cell.Length > 0) > 1 || (cells.Length > 1 && isSite(cells[0])))
             {

@@ -30,7 +30,7 @@ internal sealed class RowRepair(RingLinks links, DistanceMatrix rows)
     }
 
     // Finds, in order of distance, the nodes that no neighbour keeps at their old distance.
-    private void FindLost(Span<int> distances, in RingMove move)
+    private void FindLost(ReadOnlySpan<int> distances, in RingMove move)
     {
         _affected.Clear();
         _heap.Clear();
@@ -60,7 +60,7 @@ internal sealed class RowRepair(RingLinks links, DistanceMatrix rows)
         }
     }
 
-    private void QueueFarEnd(Span<int> distances, int a, int b)
+    private void QueueFarEnd(ReadOnlySpan<int> distances, int a, int b)
     {
         int weight = links.Weight(a, b);
         int far = distances[b] - distances[a] == weight ? b : distances[a] - distances[b] == weight ? a : -1;
@@ -72,7 +72,7 @@ internal sealed class RowRepair(RingLinks links, DistanceMatrix rows)
     }
 
     private bool HasOtherPath(
-        Span<int> distances, ReadOnlySpan<int> neighbours, ReadOnlySpan<int> weights, int distance)
+        ReadOnlySpan<int> distances, ReadOnlySpan<int> neighbours, ReadOnlySpan<int> weights, int distance)
     {
         for (int slot = 0; slot < neighbours.Length; slot++)
         {

@@ -99,6 +99,8 @@ internal sealed class FunctionPlugin : IActivityPlugin
             File.Copy(Path.Combine(AppContext.BaseDirectory, HookAssembly), hook, overwrite: true);
         }
 
-        return call with { FileName = Dotnet, Arguments = ["exec", .. words], Environment = environment };
+        // The hook needs Swarm's version of .NET, also in a program that was published for an older one.
+        string[] arguments = ["exec", "--roll-forward", "LatestMajor", .. words];
+        return call with { FileName = Dotnet, Arguments = arguments, Environment = environment };
     }
 }

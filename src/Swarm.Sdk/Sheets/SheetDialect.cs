@@ -1,6 +1,5 @@
-using System.Globalization;
+using System.Text;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Swarm.Sdk.Sheets;
 
@@ -19,18 +18,16 @@ internal sealed record SheetDialect(char Delimiter, bool HasQuotes = true)
     /// <summary>The records of a text, each with whether one of its quotes does not close its value.</summary>
     internal IEnumerable<(SheetRecord Record, bool IsMalformed)> Split(string text, int firstLine)
     {
-        bool isMalformed = false;
-
-        // A quote inside an unquoted value, as in 5" disk, is text.
-        using CsvParser parser = Open(
-            text, TrimOptions.Trim, bad => isMalformed |= HasQuotes && bad.Field.TrimStart(' ').StartsWith('"'));
-        for (int line = firstLine; parser.Read(); line += parser.RawRecord.AsSpan().Count('\n'))
+        using CsvReader reader = Open(text, trims: true);
+        while (reader.Read())
         {
             // The caller refuses a record that is too wide, so the rest of it is not copied.
-            int count = Math.Min(parser.Count, SheetReader.MaxColumns + 1);
-            string[] cells = [.. Enumerable.Range(0, count).Select(i => parser[i].Trim(Blanks))];
-            yield return (new SheetRecord(line, cells, parser.RawRecord.TrimEnd('\n')), isMalformed);
-            isMalformed = false;
+            IEnumerable<int> columns = Enumerable.Range(0, Math.Min(reader.FieldCount, SheetReader.MaxColumns + 1));
+            string[] cells = [.. columns.Select(i => reader.GetString(i).Trim(Blanks))];
+            int line = firstLine + (int)reader.LineNumber - 1;
+            yield return (
+                new SheetRecord(line, cells, Encoding.UTF8.GetString(reader.RawRecord)),
+                HasQuotes && columns.Any(i => IsMalformed(reader.GetRawSpan(i).Trim((byte)' '))));
         }
     }
 
@@ -43,20 +40,26 @@ internal sealed record SheetDialect(char Delimiter, bool HasQuotes = true)
             return fields[column];
         }
 
-        using CsvParser parser = Open(record.Text, TrimOptions.None, null);
-        return parser.Read() && parser.Count == record.Cells.Length
-            && parser[column].Trim(Blanks) == record.Cells[column] ? parser[column] : record.Cells[column];
+        using CsvReader reader = Open(record.Text, trims: false);
+        return reader.Read() && reader.FieldCount == record.Cells.Length && reader.GetString(column) is var value
+            && value.Trim(Blanks) == record.Cells[column] ? value : record.Cells[column];
     }
 
-    private CsvParser Open(string text, TrimOptions trimming, BadDataFound? onBadData) => new(
-        new StringReader(text),
-        new CsvConfiguration(CultureInfo.InvariantCulture)
+    // A quote inside an unquoted value, as in 5" disk, is text. The reader reports only the first problem of a record,
+    // so such a quote would hide a later one that is never closed.
+    private static bool IsMalformed(ReadOnlySpan<byte> field) => field is [(byte)'"', ..]
+        && (field is not [_, .. var inner, (byte)'"'] || inner.Count((byte)'"') != 2 * inner.Count("\"\""u8));
+
+    private CsvReader Open(string text, bool trims) => CsvReader.FromText(
+        text,
+        new CsvReaderOptions
         {
-            Delimiter = Delimiter.ToString(),
-            Mode = HasQuotes ? CsvMode.RFC4180 : CsvMode.NoEscape,
-            IgnoreBlankLines = false,
-            TrimOptions = trimming,
-            WhiteSpaceChars = [' '],
-            BadDataFound = onBadData,
+            Separator = Delimiter,
+            Mode = HasQuotes ? CsvMode.Rfc4180 : CsvMode.NoEscape,
+            HasHeader = false,
+            SkipEmptyLines = false,
+            TrackLineNumbers = true,
+            TrimWhitespace = trims,
+            WhitespaceCharacters = " ",
         });
 }

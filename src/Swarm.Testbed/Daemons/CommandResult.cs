@@ -6,5 +6,5 @@ namespace Swarm.Testbed;
 internal sealed record CommandResult(int ExitCode, string Output, string Error)
 {
     /// <summary>Standard output parsed as JSON.</summary>
-    internal JsonElement Json => JsonDocument.Parse(Output).RootElement;
+    internal JsonElement Json => JsonElement.Parse(Output);
 }

@@ -10,7 +10,7 @@ internal sealed class CampaignWatcher(ChildProgram program) : IAsyncDisposable
 
     /// <summary>The changes received so far.</summary>
     internal IReadOnlyList<ChangeJson> Changes =>
-        [.. Lines.Select(line => new ChangeJson(JsonDocument.Parse(line).RootElement))];
+        [.. Lines.Select(line => new ChangeJson(JsonElement.Parse(line)))];
 
     /// <summary>Waits for a change.</summary>
     internal async Task<ChangeJson> WaitForChangeAsync(Func<ChangeJson, bool> wanted, TimeSpan limit, string what)

@@ -69,7 +69,7 @@ public sealed class LibraryPackageTests(SourceBuild build, Packages packed) : IC
         user.File("plugin/Copy.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <EnableDynamicLoading>true</EnableDynamicLoading>
               </PropertyGroup>

@@ -150,7 +150,7 @@ public sealed class FunctionPluginTests : IAsyncLifetime
     private static ActivitySpec Call(TestSite site, params (string Key, string Value)[] options) =>
         CallAt("alpha", site.Root, options);
 
-    // The program is this test assembly, published like a user's.
+    // The program is this test assembly, published like a user's for the .NET of Swarm 0.4.0.
     internal static ActivitySpec CallAt(string agent, string root, params (string Key, string Value)[] options)
     {
         string tests = typeof(FunctionTarget).Assembly.Location;

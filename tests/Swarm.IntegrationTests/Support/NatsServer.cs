@@ -167,7 +167,7 @@ public sealed class NatsServer : IAsyncDisposable
     {
         try
         {
-            json = JsonDocument.Parse(text).RootElement;
+            json = JsonElement.Parse(text);
             return true;
         }
         catch (JsonException)

@@ -132,8 +132,8 @@ public sealed class WorkflowFileTests : IAsyncLifetime
         Assert.Equal(0, await alone.RunAsync("campaign", "plan", file, "-o", "json"));
         Assert.Equal(0, await asked.RunAsync("campaign", "plan", file, "-o", "json"));
 
-        JsonElement plan = JsonDocument.Parse(alone.Output).RootElement;
-        JsonElement full = JsonDocument.Parse(asked.Output).RootElement;
+        JsonElement plan = JsonElement.Parse(alone.Output);
+        JsonElement full = JsonElement.Parse(asked.Output);
         Assert.Equal(
             [0, 1, 2],
             plan.GetProperty("activities").EnumerateArray().Select(one => one.GetProperty("wave").GetInt32()));

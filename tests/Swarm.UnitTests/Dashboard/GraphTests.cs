@@ -69,7 +69,7 @@ public sealed class GraphTests : IDisposable
 
         CliRunner json = new();
         Assert.Equal(0, await json.RunAsync("campaign", "graph", Workflow(), "--format", "mermaid", "-o", "json"));
-        Assert.Contains("n0 --> n1", JsonDocument.Parse(json.Output).RootElement.GetProperty("graph").GetString());
+        Assert.Contains("n0 --> n1", JsonElement.Parse(json.Output).GetProperty("graph").GetString());
 
         string svg = Path.Combine(_folder, "graph.svg");
         Assert.Equal(0, await new CliRunner().RunAsync("campaign", "graph", Workflow(), "--to", svg));

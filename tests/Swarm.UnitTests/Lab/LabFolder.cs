@@ -38,8 +38,8 @@ internal sealed class LabFolder : IDisposable
     }
 
     /// <summary>The saved run of the first case and seed.</summary>
-    internal JsonElement FirstRun() => JsonDocument.Parse(Read("out/" + JsonDocument.Parse(Read("out/results.json"))
-        .RootElement.GetProperty("cases")[0].GetProperty("files")[0].GetString())).RootElement;
+    internal JsonElement FirstRun() => JsonElement.Parse(Read(
+        "out/" + JsonElement.Parse(Read("out/results.json")).GetProperty("cases")[0].GetProperty("files")[0].GetString()));
 
     /// <summary>Runs an experiment with one seed, and returns its metrics.</summary>
     internal async Task<Dictionary<string, double>> MeasureAsync(string experiment)

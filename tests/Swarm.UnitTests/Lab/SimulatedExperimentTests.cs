@@ -144,13 +144,13 @@ public sealed class SimulatedExperimentTests : IDisposable
         await _lab.RunAsync(ExitCode.Done, Base, "--to", one);
         await _lab.RunAsync(ExitCode.Done, Base, "--to", two, "--set", "workload.duration=3s");
         await _lab.CommandAsync(ExitCode.Done, "compare", one, two, "--to", _lab.PathOf("both"), "-o", "json");
-        JsonElement cases = JsonDocument.Parse(_lab.Last.Output).RootElement.GetProperty("cases");
+        JsonElement cases = JsonElement.Parse(_lab.Last.Output).GetProperty("cases");
         Assert.Equal(["one", "two"], cases.EnumerateArray().Select(row => row.GetProperty("case").GetString()));
         Assert.InRange(cases[0].GetProperty("makespan_s").GetDouble(), 3.5, 6);
         Assert.InRange(cases[1].GetProperty("makespan_s").GetDouble(), 12, 13);
         Assert.Equal(
             cases[1].GetProperty("makespan_s").GetDouble() - cases[0].GetProperty("makespan_s").GetDouble(),
-            JsonDocument.Parse(_lab.Last.Output).RootElement.GetProperty("differences")[1].GetProperty("difference")
+            JsonElement.Parse(_lab.Last.Output).GetProperty("differences")[1].GetProperty("difference")
                 .GetDouble());
         Assert.Contains("\ntwo,one,makespan_s,1,0,", _lab.Read("both/differences.csv"));
         await _lab.CommandAsync(ExitCode.Usage, "compare", one, "--to", _lab.PathOf("both"));

@@ -49,5 +49,5 @@ public sealed class JetStreamWireTests
     }
 
     private static void Check(string asked, string answered) =>
-        ConfigEcho.Check("it", JsonDocument.Parse(asked).RootElement, JsonDocument.Parse(answered).RootElement);
+        ConfigEcho.Check("it", JsonElement.Parse(asked), JsonElement.Parse(answered));
 }

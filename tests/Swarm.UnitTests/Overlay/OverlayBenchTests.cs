@@ -28,7 +28,7 @@ public sealed class OverlayBenchTests : IDisposable
         int code = await swarm.RunAsync("overlay", "bench", _file, "--n", "40", "--k", "3", "--output", "json");
 
         Assert.Equal((0, ""), (code, swarm.Error));
-        JsonElement report = JsonDocument.Parse(swarm.Output).RootElement;
+        JsonElement report = JsonElement.Parse(swarm.Output);
         JsonElement[] rows = [.. report.GetProperty("builders").EnumerateArray()];
         Assert.Equal(OverlayBench.Builders, rows.Select(row => row.GetProperty("builder").GetString()));
         Assert.All(rows, row => Assert.InRange(Permille(row), 1000, 10_000));

@@ -179,6 +179,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("[Header]\n[Data]", "has an empty section in line 2")]
     [InlineData("a,b,\n1,2,3,\n", "4 value(s) in line 2")]
     [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
+    [InlineData("a,b\n5\" disk,\"x\n2,y\n", "double quote in line 2")]
     [InlineData("PK\u0003\u0004rest", "is a workbook or an archive, not text. Save it as CSV")]
     public void A_malformed_sheet_is_refused(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<SwarmException>(() => Read(text)).Message, StringComparison.Ordinal);

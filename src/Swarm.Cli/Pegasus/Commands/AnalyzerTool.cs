@@ -35,7 +35,7 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
 
         if (given.Has("json"))
         {
-            await context.Terminal.Output.WriteLineAsync(analyzer.ToJson());
+            await context.Terminal.Output.WriteLineAsync(analyzer.ToJson(), cancellationToken);
         }
         else
         {

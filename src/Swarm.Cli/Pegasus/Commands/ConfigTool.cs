@@ -14,8 +14,8 @@ internal static class ConfigTool
         "config",
         "",
         string.Join(' ', s_folders) + " classpath r sh-dump python-dump python-hash noeoln version,V",
-        (given, context, _) =>
-            context.Terminal.Output.WriteAsync(Answer(given, context.Variable) + (given.Has("noeoln") ? "" : "\n")));
+        (given, context, token) => context.Terminal.Output.WriteAsync(
+            Answer(given, context.Variable) + (given.Has("noeoln") ? "" : "\n"), token));
 
     /// <summary>The folders that it names below an installation.</summary>
     internal static IEnumerable<string> FoldersIn(string home) =>

@@ -12,8 +12,8 @@ internal static class ExecCommand
     [
         PlanTool.Tool, RunTool.Tool, StatusTool.Tool, RemoveTool.Tool, AnalyzerTool.Tool, StatisticsTool.Tool,
         GraphvizTool.Tool, ConfigTool.Tool,
-        new("version", "", "full,f long,l version,V", (given, context, _) => context.Terminal.Output.WriteLineAsync(
-            Braindump.PegasusVersion + (given.Has("full") || given.Has("long") ? "-swarm" : ""))),
+        new("version", "", "full,f long,l version,V", (given, context, token) => context.Terminal.Output.WriteLineAsync(
+            Braindump.PegasusVersion + (given.Has("full") || given.Has("long") ? "-swarm" : ""), token)),
     ];
 
     internal static Command Create(CommandBinder binder)
@@ -36,7 +36,7 @@ internal static class ExecCommand
             await (!given.Has("help") ? tool.RunAsync(given, context, cancellationToken)
                 : context.Terminal.Output.WriteLineAsync(
                     $"Usage: pegasus-{tool.Name} [OPTIONS] {tool.Operand}\n\n{string.Join('\n', given.Help)}\n\n"
-                    + "Swarm provides this command. See \"Pegasus' commands\" in its manual."));
+                    + "Swarm provides this command. See \"Pegasus' commands\" in its manual.", cancellationToken));
             return ExitCode.Done;
         }
         catch (Exception failure) when (RunAgent.IsExpected(failure))

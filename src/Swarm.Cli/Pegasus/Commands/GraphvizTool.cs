@@ -34,7 +34,7 @@ internal static class GraphvizTool
             given.Has("width") || given.Has("height") ? $"{Inches(given, "width")},{Inches(given, "height")}" : null);
         if (given.Value("output") is not { } file)
         {
-            return context.Terminal.Output.WriteAsync(dot);
+            return context.Terminal.Output.WriteAsync(dot, cancellationToken);
         }
 
         return Path.GetExtension(file) is "" or ".dot" or ".gv"

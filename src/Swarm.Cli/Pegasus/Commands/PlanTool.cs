@@ -26,7 +26,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
         + "force,f cluster,C= submit,S json,J verbose,v quiet,q version,V cleanup= nocleanup,n staging-site= "
         + "randomdir,r? job-prefix,j= force-replan rescue= forward,F= java-option,X=",
         (given, context, token) => given.Has("version")
-            ? context.Terminal.Output.WriteLineAsync(Braindump.PegasusVersion)
+            ? context.Terminal.Output.WriteLineAsync(Braindump.PegasusVersion, token)
             : new PlanTool(given, context).RunAsync(token));
 
     private static KeyValuePair<string, string> Definition(string text) =>

@@ -39,6 +39,6 @@ internal static class QueueTool
                     ["pegasus_wf_dag_job_id"] = job.Name,
                     ["pegasus_site"] = job.Agent,
                 }),
-            SubmitFolder.Json));
+            SubmitFolder.Json), cancellationToken);
     }
 }

@@ -36,7 +36,8 @@ internal static class RemoveTool
         }
 
         await context.Terminal.Output.WriteLineAsync(!isCanceled ? "The workflow is not running."
-            : $"The workflow was removed. To continue it: pegasus-run {ShellWords.Quote(folder.Path)}");
+            : $"The workflow was removed. To continue it: pegasus-run {ShellWords.Quote(folder.Path)}",
+            cancellationToken);
 
         async Task<int> CancelAsync(CommandContext agent, CancellationToken token)
         {

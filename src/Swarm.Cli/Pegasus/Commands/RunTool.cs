@@ -35,6 +35,6 @@ internal static class RunTool
         await context.Terminal.Output.WriteLineAsync(asJson
             ? JsonSerializer.Serialize(plan.Braindump, SubmitFolder.Json)
             : $"To follow the workflow, or to stop it:\n\n  pegasus-status -l {path}\n"
-                + $"  pegasus-remove {path}\n");
+                + $"  pegasus-remove {path}\n", cancellationToken);
     }
 }

@@ -37,7 +37,8 @@ internal sealed partial class StatisticsTool(RunState state)
         }
 
         string target = Directory.CreateDirectory(given.Value("output") ?? folder.In("statistics")).FullName;
-        await context.Terminal.Output.WriteLineAsync(Format(tool.Counts(), isCsv: false) + tool.Times());
+        await context.Terminal.Output.WriteLineAsync(
+            Format(tool.Counts(), isCsv: false) + tool.Times(), cancellationToken);
         (string Level, string Name, Func<Grid> Table)[] files =
         [
             ("summary", "summary", tool.Counts), ("wf_stats", "workflow", tool.Counts),
@@ -48,7 +49,7 @@ internal sealed partial class StatisticsTool(RunState state)
         {
             string file = Path.Combine(target, name + (isCsv ? ".csv" : ".txt"));
             SubmitFolder.Replace(file, Format(table(), isCsv) + (level == "summary" && !isCsv ? tool.Times() : ""));
-            await context.Terminal.Output.WriteLineAsync($"Saved {file}");
+            await context.Terminal.Output.WriteLineAsync($"Saved {file}", cancellationToken);
         }
     }
 

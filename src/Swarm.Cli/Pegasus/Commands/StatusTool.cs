@@ -22,7 +22,7 @@ internal static class StatusTool
             ? [SubmitFolder.Open(given.Operand)] : [.. new RunRegistry(context).All];
         if (folders.Length == 0)
         {
-            await context.Terminal.Output.WriteLineAsync("No workflow is running.");
+            await context.Terminal.Output.WriteLineAsync("No workflow is running.", cancellationToken);
         }
 
         while (await ShowAsync(folders, given, context, cancellationToken) && given.Has("watch"))
@@ -41,7 +41,8 @@ internal static class StatusTool
             RunState state = await new RunControl(folder, context).RefreshAsync(cancellationToken);
             isRunning |= state.Phase == RunPhase.Running;
             await context.Terminal.Output.WriteLineAsync(given.Has("jsonrv")
-                ? JsonOf(state) : string.Join('\n', LinesOf(folder, state, given, context.Time.GetUtcNow())));
+                ? JsonOf(state) : string.Join('\n', LinesOf(folder, state, given, context.Time.GetUtcNow())),
+                cancellationToken);
             context.Terminal.Warn(state.Warnings);
         }
 
