@@ -339,6 +339,7 @@ public sealed class AgentCore
         _overlay.Work(_now, outbox);
         _workers.Offer(_membership.Key, _now, outbox);
         _runs.StartWhatFits(_membership.Key, _now, outbox);
+        _runs.GiveBackIfStalled(_agent, _now);
         _runs.PrefetchInputs(_membership.Key, _now, outbox);
         if (IsDraining && !_membership.IsRestarting)
         {

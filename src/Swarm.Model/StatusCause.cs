@@ -83,4 +83,7 @@ public enum StatusCause
 
     /// <summary>A launcher such as <c>srun</c> or <c>mpirun</c> could not start or connect its tasks.</summary>
     ParallelLaunch = 26,
+
+    /// <summary>The agent gave the attempt back before its start, because other work held its cores.</summary>
+    GivenBack = 27,
 }

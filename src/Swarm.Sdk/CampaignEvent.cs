@@ -36,7 +36,8 @@ public sealed record CampaignEvent(
         string who = Activity is null ? "campaign" : Printable.Of(Activity);
         // An attempt that its agent released returns the activity to Created.
         string what = Code == ErrorCode.AwaitsApproval ? "waits for approval"
-            : State == ActivityState.Created && Agent.Length > 0 ? $"requeued by {Agent}"
+            : State == ActivityState.Created && Agent.Length > 0
+                ? $"{(Facts.Cause == StatusCause.GivenBack ? "given back" : "requeued")} by {Agent}"
             : Agent.Length > 0 ? $"{State} on {Agent}{(Node is null ? "" : $"/{Node}")}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";

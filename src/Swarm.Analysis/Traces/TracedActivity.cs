@@ -5,6 +5,9 @@ public sealed class TracedActivity
 {
     private TracedAttempt[] _attempts = [];
 
+    // When an attempt that was given back became ready. The next attempt has waited since then.
+    private long? _readyMicros;
+
     internal TracedActivity(int index, ActivityDefinition definition) => (Index, Definition) = (index, definition);
 
     public int Index { get; }
@@ -67,8 +70,15 @@ public sealed class TracedActivity
         }
         else if (change.State == ActivityState.Assigned)
         {
-            long ready = State == ActivityState.Queued ? SinceMicros : change.Micros;
+            long ready = _readyMicros ?? (State == ActivityState.Queued ? SinceMicros : change.Micros);
             _attempts = [.. _attempts, new TracedAttempt(change.Attempt, change.Agent, ready, change.Micros)];
+            _readyMicros = null;
+        }
+        else if (change is { State: ActivityState.Created, Code: ErrorCode.None }
+            && Facts.Cause == StatusCause.GivenBack && Latest is { IsOpen: true } unstarted)
+        {
+            // Nothing has run, so the activity has only waited.
+            (_attempts, _readyMicros) = (_attempts[..^1], unstarted.ReadyMicros);
         }
         else if (Latest is { IsOpen: true } open)
         {
@@ -85,6 +95,7 @@ public sealed class TracedActivity
         }
 
         IsExcused = false;
+        _readyMicros = change.State.IsFinal() ? null : _readyMicros;
         AddedMicros = SinceMicros == 0 && change is { State: ActivityState.Created, Code: ErrorCode.None }
             ? change.Micros : AddedMicros;
         (State, SinceMicros, Code, Message) = (change.State, change.Micros, change.Code, change.Message ?? "");

@@ -188,6 +188,9 @@ public static class ProtocolVersion
     /// <summary>The first run of a kind counts with its real time for how much an agent may prefetch.</summary>
     public const int UnseenKinds = 24;
 
+    /// <summary>An agent can give back an attempt that it has not started, which counts as no requeue.</summary>
+    public const int GivenBackRuns = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -60,6 +60,13 @@ public sealed partial class CoreQueries
                 $"attempt {record.Attempt} is at {record.Holder.Agent}{progress}",
                 $"if that host is gone for good, 'swarm agent evict {record.Holder.Agent}' ends the wait",
             ],
+            ActivityState.Assigned when _state.Ledger.HeldMilliCores(record.Holder.Agent)
+                > View.Find(record.Holder.Agent)?.Capabilities.Total.MilliCores && !record.IsClusterJob
+                && !campaign.IsReuseCheck(index) =>
+            [
+                $"attempt {record.Attempt} is assigned to {record.Holder.Agent}, which has not reported a start",
+                $"{record.Holder.Agent} has accepted more work than it has cores, so it may be queued there",
+            ],
             ActivityState.Assigned =>
                 [$"attempt {record.Attempt} is assigned to {record.Holder.Agent}, which has not reported a start"],
             ActivityState.StagingIn =>

@@ -129,6 +129,9 @@ public sealed record CoreSettings
     /// <summary>How many times more is prefetched from a backlog of activities known to be brief.</summary>
     internal const int BacklogFactor = 8;
 
+    /// <summary>Longer activities are not prefetched, and prefetched ones do not wait behind them.</summary>
+    internal const long LongMicros = 300_000;
+
     /// <summary>The maximum number of activities that an agent queues beyond those it runs. Default 256.</summary>
     public int MaxAhead { get; init; } = 256;
 

@@ -403,6 +403,13 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             result = new ActivityOutcome.Failed(change.Code, "its activities were refused", succeeded.Figures);
         }
 
+        if (result is { Facts.Cause: StatusCause.GivenBack }
+            && (Protocol < 24 || lifecycle.State != ActivityState.Assigned
+                || change is not { State: ActivityState.Created, Code: ErrorCode.None }))
+        {
+            return "it is given back after its start, before protocol 24, or at the cost of a requeue";
+        }
+
         bool hasExpired = entry.Event is LogEntry.Assigned && !_view.Has(lifecycle.Holder);
         bool isGone = result is ActivityOutcome.Released { Code: ErrorCode.AgentLost };
         if (result is { Outage: not null } or ActivityOutcome.Failed { Code: ErrorCode.DiskFull })

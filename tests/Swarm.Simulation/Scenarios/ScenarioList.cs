@@ -31,6 +31,8 @@ internal static class ScenarioList
         ShortCampaign(),
         LongAfterShort(),
         UnseenKinds(),
+        BehindLong("behind-long", hasOwnNames: false),
+        BehindLong("behind-long-unseen", hasOwnNames: true),
         Owners(),
         Priorities(),
         UrgentChain(),
@@ -167,6 +169,19 @@ internal static class ScenarioList
     {
         Undeclared = _ => (1_000, 0),
         Expects = [("the cores do not wait for decisions", runs => runs.Max(run => run.Value.Start) < 1.1)],
+    };
+
+    // Two of a hundred brief activities take 20 s, which nothing predicts.
+    private static Scenario BehindLong(string name, bool hasOwnNames) => new(
+        name,
+        [Agent(1), Agent(1), Agent(1)],
+        [
+            (0, Campaign(
+                "a", [.. Many(100, Undeclared("x")).Select(one => one with { Step = hasOwnNames ? one.Name : "x" })])),
+        ])
+    {
+        Undeclared = spec => (spec.Name is "x60" or "x61" ? 20_000_000 : 12_000, 0),
+        Expects = [("nothing waits for a long activity", runs => runs.Max(run => run.Value.Start) < 4)],
     };
 
     // Neither more campaigns nor a high priority get one owner more than another.

@@ -14,6 +14,19 @@ public sealed class CampaignStatisticsTests
     private readonly ScriptedCampaign _campaign = new();
 
     [Fact]
+    public void An_attempt_that_was_given_back_counts_only_as_waiting()
+    {
+        _campaign.Succeed(_campaign.GiveBack(_campaign.Add("a"), "x", seconds: 0.5), "y");
+
+        CampaignTrace trace = _campaign.Trace(ActivityState.Completed);
+
+        TracedAttempt only = Assert.Single(trace.Activities[0].Attempts);
+        Assert.Equal(("y", Second / 2), (only.Agent, only.AssignedMicros - only.ReadyMicros));
+        Assert.Equal(0, CampaignStatistics.Of(trace).Total.BadputMicros);
+        Assert.Empty(_campaign.Findings(ActivityState.Completed));
+    }
+
+    [Fact]
     public void Counts_and_times_add_up_by_kind_and_by_agent()
     {
         _campaign.Succeed(_campaign.Requeue(_campaign.Add("a-1"), "x", ErrorCode.AgentLost, "lost", 4), "y", 10);

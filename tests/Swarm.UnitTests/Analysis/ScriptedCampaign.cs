@@ -85,6 +85,19 @@ internal sealed class ScriptedCampaign
         return Mark(activity, ActivityState.Created, code, message);
     }
 
+    internal int GiveBack(int activity, string agent, double seconds)
+    {
+        int attempt = _attempts[activity] = _attempts.GetValueOrDefault(activity) + 1;
+        Mark(activity, ActivityState.Queued);
+        _changes.Add(new TraceChange(At(Now), activity, ActivityState.Assigned, attempt, agent));
+        Now += seconds;
+        _changes.Add(new TraceChange(At(Now), activity, ActivityState.Created, attempt, agent)
+        {
+            Facts = new StatusFacts { Cause = StatusCause.GivenBack },
+        });
+        return activity;
+    }
+
     internal int Reuse(int activity)
     {
         Begin(activity, "a", state: ActivityState.StagingIn);

@@ -49,9 +49,10 @@ internal sealed partial class LocalRunQueue(
     /// <summary>Whether many brief runs are queued, and no activity waits for a result.</summary>
     internal bool HasBriefBacklog => AreRunsBrief && _queue.Count >= MinBacklogShare && _unconfirmed.Count == 0;
 
-    // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones.
-    private long PrefetchMilliCores =>
-        Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
+    // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones. A stalled agent
+    // adds nothing to its queue, but still offers the free cores that its queued runs cannot use.
+    private long PrefetchMilliCores => _isStalled ? QueuedMilliCores()
+        : Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
     // The search ends at the last started run, which is usually ahead of a long queue.
     private IEnumerable<Run> OnOwnCores => _runs.Values.Where(run => run.State != ActivityState.Assigned)
@@ -104,7 +105,7 @@ internal sealed partial class LocalRunQueue(
         }
 
         long ahead = isForLongWork ? -_withheld.MilliCores : PrefetchMilliCores;
-        if (!isForLongWork && AreRunsBrief && briefShare >= MinBacklogShare)
+        if (!isForLongWork && !_isStalled && AreRunsBrief && briefShare >= MinBacklogShare)
         {
             // A backlog is taken in large portions, each when the last is half done. The portions shrink with the
             // backlog, so the agents still finish together.
@@ -297,6 +298,7 @@ internal sealed partial class LocalRunQueue(
 
             _queue.RemoveAt(i);
             _queued = _queued.Minus(needs);
+            _startedAt = run.Order.Reuse is null ? now : _startedAt;
             Start(run, run.Order, now, outbox);
         }
     }

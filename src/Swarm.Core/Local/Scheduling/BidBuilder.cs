@@ -39,9 +39,6 @@ internal sealed class BidBuilder(
     /// <summary>No correct proposer holds work this long for a busy agent.</summary>
     private const long MaxProposalWaitMicros = 10_000_000;
 
-    // A longer activity gains nothing from being prefetched.
-    private const long LongMicros = 300_000;
-
     // What an array costs beyond a second run time at an agent that lacks its finished elements.
     private const long LostElementsMicros = 10_000_000;
 
@@ -160,7 +157,7 @@ internal sealed class BidBuilder(
                 long? known = KnownMicros(campaign, ready.Index);
                 bool isLikeOthers = known is null && state.History.HasRunsOf(campaign.Graph);
                 areBrief &= isLikeOthers ? unseen.Add((campaign, kind.Item2)) : known <= settings.AheadMicros;
-                if (isLikeOthers || known <= LongMicros)
+                if (isLikeOthers || known <= CoreSettings.LongMicros)
                 {
                     lastShort = isLikeOthers && areBrief ? default : kind;
                 }

@@ -501,6 +501,9 @@ internal sealed partial class CampaignLedger
             case ActivityOutcome.Failed failed:
                 Fail(campaign, index, failed, applied);
                 break;
+            case ActivityOutcome.Released { Facts.Cause: StatusCause.GivenBack } when MayGiveBack(campaign, index):
+                OnGivenBack(campaign, index, applied);
+                break;
             case ActivityOutcome.Released { Code: ErrorCode.AgentLost } gone when lease is { } && !author.Agent.IsSite:
                 OnHolderLost(campaign, index, ChangeReason.Of(gone), lease.Value.IsRestart, applied);
                 break;
