@@ -36,13 +36,14 @@ internal sealed class Assigner(ISchedulingPolicy policy)
             return chosen.Worker;
         }
 
-        if (chosen.CanBackfill(work))
+        // The policy's cost counts the wait of work that can only overtake, so a free agent is preferred.
+        if (chosen.CanBackfill(work) || chosen.Worker.CanOvertake(work, chosen.IsRunKnown))
         {
             chosen.Worker.Backfill(needs, chosen.KnownMicros);
             return chosen.Worker;
         }
 
-        chosen.Worker.Reserve(needs, chosen.MoveMicros + chosen.RunMicros);
+        chosen.Worker.Reserve(work, chosen.MoveMicros + chosen.RunMicros);
         return null;
     }
 }

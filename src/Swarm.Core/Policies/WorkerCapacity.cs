@@ -15,12 +15,16 @@ internal sealed class WorkerCapacity(
 
     // Set by the first reservation: what was free before it, and on what terms that may still be used.
     private (ResourceSum Free, BackfillWindow Window)? _gap;
+    private Overtaking? _overtaking;
 
     /// <summary>
     /// When its runs end by the log. Lanes have a safety margin near the end of a run, in which backfill would delay a
     /// reservation.
     /// </summary>
     internal Func<ResourceTimeline>? Timeline { get; init; }
+
+    /// <summary>Who may overtake an activity for which it is reserved.</summary>
+    internal Func<ReadyWork, Overtaking?>? OvertakingOf { get; init; }
 
     /// <summary>The plugins whose jobs take none of its capacity. Its bid limits their number.</summary>
     internal IReadOnlyList<string> ClusterPlugins { get; init; } = [];
@@ -57,6 +61,11 @@ internal sealed class WorkerCapacity(
     internal bool CanBackfill(Resources needs, long? micros) =>
         _gap is { } gap && gap.Free.Covers(needs) && gap.Window.Admits(needs, micros);
 
+    /// <summary>Whether an activity can start in the gap before a reservation, at the risk of delaying it.</summary>
+    internal bool CanOvertake(ReadyWork work, bool isRunKnown) =>
+        _gap is { } gap && gap.Free.Covers(work.Spec.Resources)
+        && _overtaking?.Admits(work.Graph.Id, work.Spec, isRunKnown) == true;
+
     /// <summary>How long work would wait there for this many cores, in microseconds.</summary>
     internal long WaitMicros(int milliCores) => lanes.WaitMicros(milliCores);
 
@@ -80,20 +89,22 @@ internal sealed class WorkerCapacity(
     }
 
     /// <summary>Reserves capacity for work that has to wait for cores.</summary>
-    internal void Reserve(Resources needs, long micros)
+    internal void Reserve(ReadyWork work, long micros)
     {
+        Resources needs = work.Spec.Resources;
         if (_gap is null && _room.MilliCores > 0)
         {
             long start = lanes.WaitMicros(needs.MilliCores);
             ResourceSum then = _room with { MilliCores = lanes.FreeMilliCoresAfter(start) };
             start = Math.Min(start, Timeline?.Invoke().WindowFor(needs).StartMicros ?? start);
             _gap = (_room, new BackfillWindow(start, then.Minus(needs)));
+            _overtaking = OvertakingOf?.Invoke(work);
         }
 
         Take(needs, micros);
     }
 
-    /// <summary>Deducts an assignment for which <see cref="CanBackfill"/> holds.</summary>
+    /// <summary>Deducts an assignment that backfills or overtakes.</summary>
     internal void Backfill(Resources needs, long? micros)
     {
         (ResourceSum free, BackfillWindow window) = _gap!.Value;

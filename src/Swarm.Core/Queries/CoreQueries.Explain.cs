@@ -194,7 +194,7 @@ public sealed partial class CoreQueries
                 .Concat(eligible.Select(one => BatchLimitExplainer.Explain(_state, one, spec)).OfType<StatusNote>())
                 .Concat(ExplainUndecided(id, [.. eligible.Where(HasCores).Select(one => one.Agent)], now, draining))
                 .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
-                .Concat(ExplainReservation(campaign, index).Select(StatusNote.Of));
+                .Concat(ExplainReservation(campaign, index, eligible).Select(StatusNote.Of));
 
         foreach (StatusNote reason in reasons)
         {
@@ -206,8 +206,15 @@ public sealed partial class CoreQueries
             || WorkerQueries.Explain(member, campaign.Owner, spec) is null;
     }
 
-    private IEnumerable<string> ExplainReservation(CampaignRecord campaign, int index)
+    private IEnumerable<string> ExplainReservation(CampaignRecord campaign, int index, Member[] eligible)
     {
+        if (!_state.Policy.BindsEarly && eligible
+            .Select(member => QueueExplainer.ReservedCores(_state.Ledger, campaign, index, member))
+            .FirstOrDefault(sentence => sentence is not null) is { } cores)
+        {
+            yield return cores;
+        }
+
         if (_scheduler.Reserved is { } kept && _state.Ledger.Find(kept.Campaign) is { } other
             && other.Activities[kept.Index].State == ActivityState.Queued)
         {

@@ -132,6 +132,9 @@ public sealed record CoreSettings
     /// <summary>Longer activities are not prefetched, and prefetched ones do not wait behind them.</summary>
     internal const long LongMicros = 300_000;
 
+    /// <summary>How long later activities may pass a blocked one. Without a limit, they would starve it.</summary>
+    internal const long MaxBackfillMicros = 30_000_000;
+
     /// <summary>The maximum number of activities that an agent queues beyond those it runs. Default 256.</summary>
     public int MaxAhead { get; init; } = 256;
 

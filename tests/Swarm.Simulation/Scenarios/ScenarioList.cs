@@ -26,6 +26,8 @@ internal static class ScenarioList
         Backfill("cores", new Resources(2000), new Resources()),
         Backfill("memory", new Resources(1000, 900 * Mib), new Resources(1000, 300 * Mib)),
         Backfill("gpus", new Resources(1000, 0, 2), new Resources(1000, 0, 1)),
+        Overtaking("cores", new Resources(2000), new Resources()),
+        Overtaking("memory", new Resources(1000, 900 * Mib), new Resources(1000, 300 * Mib)),
         OneReservation(),
         SpreadGpus(),
         ShortCampaign(),
@@ -99,6 +101,26 @@ internal static class ScenarioList
             [
                 ("short tasks fill the gap", runs => Count(runs, "short", 0, runs["big"].Start) >= 7),
                 ("the large task is not delayed", runs => runs["big"].Start < runs["running"].Start + 10.4),
+            ],
+        };
+    }
+
+    // No run time is known, and the small tasks end at different times, so the agent never empties by itself.
+    private static Scenario Overtaking(string resource, Resources large, Resources small)
+    {
+        ActivitySpec[] tasks =
+        [
+            Undeclared("long") with { Resources = small },
+            Undeclared("big") with { Resources = large },
+            .. Many(30, Undeclared("small")).Select(one => one with { Resources = small, Step = one.Name }),
+        ];
+        return new($"overtaking-{resource}", [Agent(2)], [(0, Campaign("c", tasks))])
+        {
+            Undeclared = spec => (spec.Name == "long" ? 20_000_000 : 3_000_000, 0),
+            Expects =
+            [
+                ("the free core is used beside the long task", runs => Count(runs, "small", 0, 20) >= 6),
+                ("the large task waits for 30 s and two small tasks at most", runs => runs["big"].Wait < 37),
             ],
         };
     }

@@ -23,9 +23,6 @@ internal sealed partial class LocalRunQueue(
     // write and a wake-up of every agent.
     private const long LingerMicros = 50_000;
 
-    // Without this limit, backfilled small runs would starve a large one.
-    private const long MaxBackfillMicros = 30_000_000;
-
     private readonly SortedDictionary<ActivityId, Run> _runs = [];
     private readonly RunBatcher _batcher = new();
     private readonly List<Run> _queue = [];
@@ -273,7 +270,7 @@ internal sealed partial class LocalRunQueue(
                     return;
                 }
 
-                if (suitsAgent && now.Since(run.Since) > Math.Max(MaxBackfillMicros, run.ExpectedMicros))
+                if (suitsAgent && now.Since(run.Since) > Math.Max(CoreSettings.MaxBackfillMicros, run.ExpectedMicros))
                 {
                     _reserved = _reserved.Plus(LackingIn(free, needs));
                 }

@@ -139,7 +139,8 @@ internal sealed class BidBuilder(
 
     // Whether a long activity is near the head of the queue: taken early, it would wait here while other agents idle,
     // or pass more urgent ones. Also how many activities at the head are brief. A kind that has not run yet is taken
-    // to be like the campaign's others for one activity, which then shows its time.
+    // to be like the campaign's others for one activity, which then shows its time. A wide one is not: it could
+    // wait in the local queue for a long run, and would use up the budget of the free cores.
     private (bool IsLong, int Brief) ScanNextWork(AgentId self)
     {
         ReadyScan scan = state.Ledger.Ready.ScanAll();
@@ -155,7 +156,8 @@ internal sealed class BidBuilder(
             if (kind != lastShort)
             {
                 long? known = KnownMicros(campaign, ready.Index);
-                bool isLikeOthers = known is null && state.History.HasRunsOf(campaign.Graph);
+                bool isLikeOthers = known is null && state.History.HasRunsOf(campaign.Graph)
+                    && spec.Resources.MilliCores <= Resources.OneCore.MilliCores;
                 areBrief &= isLikeOthers ? unseen.Add((campaign, kind.Item2)) : known <= settings.AheadMicros;
                 if (isLikeOthers || known <= CoreSettings.LongMicros)
                 {
@@ -282,7 +284,7 @@ internal sealed class BidBuilder(
             {
                 listing.IsPartial = true;
                 long? micros = KnownMicros(campaign, index) + (last.Item?.MoveMicros ?? 0);
-                if (!backfill.Admits(needs, micros))
+                if (!backfill.Admits(needs, micros) && !MayOvertake(campaign, index))
                 {
                     continue;
                 }
@@ -492,12 +494,15 @@ internal sealed class BidBuilder(
         return (HasWorkers || (runs.Workers.SuitsAgent(spec) && runs.Free.CoversMemoryAndGpus(spec.Resources)))
             && Own(self.Agent).CanRun(self.Agent, campaign.Owner, spec)
             && !Own(self.Agent).Submits(spec)
-            && (!IsBehindReservation(campaign, index)
+            && (!IsBehindReservation(campaign, index) || MayOvertake(campaign, index)
                 || Reservation!.Window.Admits(spec.Resources, KnownMicros(campaign, index)));
     }
 
     private bool IsBehindReservation(CampaignRecord campaign, int index) =>
         Reservation is { } kept && !kept.Ahead.Contains(new ActivityId(campaign.Graph.Id, index));
+
+    private bool MayOvertake(CampaignRecord campaign, int index) => Reservation?.Overtaking is { } overtaking
+        && overtaking.Admits(campaign.Graph.Id, campaign.Spec(index), state.History.IsKnown(campaign.Graph, index));
 
     // The expected run time here; null when it is only the default.
     private long? KnownMicros(CampaignRecord campaign, int index) => state.History.IsKnown(campaign.Graph, index)

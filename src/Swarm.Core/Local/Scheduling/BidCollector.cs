@@ -43,7 +43,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             return null;
         }
 
-        ReceivedBid offer = new(member, bid, state.Performance);
+        ReceivedBid offer = new(member, bid, state);
         if (bid.Basis < _openedAt)
         {
             DeductAssigned(offer);

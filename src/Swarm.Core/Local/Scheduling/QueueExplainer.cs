@@ -1,10 +1,11 @@
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 
 namespace Swarm.Core.Local.Scheduling;
 
 /// <summary>
-/// Says what keeps a ready activity in the queue: a concurrency limit, or the activities ahead of it.
+/// Says what keeps a ready activity in the queue: a concurrency limit, the activities ahead, or a reservation.
 /// </summary>
 internal static class QueueExplainer
 {
@@ -68,6 +69,38 @@ internal static class QueueExplainer
                 .Select(one => $"{one.Value} of {Describe(one.Key, campaign)}");
             yield return StatusNote.Of($"ahead of it are {List(sources, counts.Count)}", WaitKind.Queue);
         }
+    }
+
+    /// <summary>
+    /// A sentence if a member has cores for an activity, and one ahead of it needs more than are free there.
+    /// </summary>
+    internal static string? ReservedCores(CampaignLedger ledger, CampaignRecord campaign, int index, Member member)
+    {
+        long free = member.Capabilities.Total.MilliCores - ledger.HeldMilliCores(member.Agent);
+        if (member.Capabilities.Workers is not null || member.Capabilities.Submits(campaign.Spec(index))
+            || free < campaign.Spec(index).Resources.MilliCores)
+        {
+            return null;
+        }
+
+        ReadyScan scan = ledger.Ready.ScanAll();
+        foreach (ReadyActivity ready in scan.Activities
+            .TakeWhile(ready => ready.Activity != new ActivityId(campaign.Graph.Id, index))
+            .Take(BidBuilder.MaxEvaluated))
+        {
+            CampaignRecord other = ledger.Find(ready.Campaign)!;
+            ActivitySpec spec = other.Spec(ready.Index);
+            if (spec.Resources.MilliCores > free && !member.Capabilities.Submits(spec)
+                && member.Capabilities.CanRun(member.Agent, other.Owner, spec))
+            {
+                return $"the free cores of {member.Agent} are reserved for {NameOf(other, ready.Index, campaign)}, "
+                    + "which needs more; work that is known to end in time may use them";
+            }
+
+            scan.Charge(other, ready.Index);
+        }
+
+        return null;
     }
 
     /// <summary>An activity's name, with its campaign if that is another than the one being explained.</summary>

@@ -1,6 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
+using Swarm.Core.State;
 using Swarm.Core.State.History;
 using Swarm.Core.Views;
 
@@ -16,6 +17,7 @@ internal sealed class ReceivedBid
     private const long MaxMicros = 1L << 40;
 
     private readonly Member _member;
+    private readonly ReplicatedState _state;
     private readonly AgentPerformanceTracker _performance;
     private readonly Dictionary<ActivityId, BidItem> _items = [];
     private readonly List<(Resources Needs, long Micros)> _assigned = [];
@@ -23,10 +25,11 @@ internal sealed class ReceivedBid
     private long _brokerMicros;
     private bool _isClamped;
 
-    internal ReceivedBid(Member member, Bid bid, AgentPerformanceTracker performance)
+    internal ReceivedBid(Member member, Bid bid, ReplicatedState state)
     {
         _member = member;
-        _performance = performance;
+        _state = state;
+        _performance = state.Performance;
         Bid = bid;
         foreach (BidItem item in bid.Items)
         {
@@ -72,6 +75,7 @@ internal sealed class ReceivedBid
         {
             ClusterPlugins = _member.Capabilities.ClusterPlugins,
             Timeline = () => _performance.TimelineOf(_member, _brokerMicros),
+            OvertakingOf = work => OvertakingRule.For(_state, _member, work),
         };
         Worker.Limit(Bid.FreeMemoryBytes ?? long.MaxValue, Bid.FreeGpus ?? int.MaxValue);
         foreach ((Resources needs, long micros) in _assigned)

@@ -9,6 +9,9 @@ namespace Swarm.Core.Local.Scheduling;
 /// <param name="Ahead">The activities ahead of it that can start now. They are not restricted.</param>
 internal sealed record Reservation(ActivityId Activity, BackfillWindow Window, IReadOnlySet<ActivityId> Ahead)
 {
+    /// <summary>Who may start although the window does not admit it; null for nobody.</summary>
+    internal Overtaking? Overtaking { get; init; }
+
     /// <summary>
     /// The window for one bid. Its items are counted against the spare resources, because the proposer may assign all
     /// of them. That is not needed for a resource of which less is free now than will be spare, and would only shorten

@@ -84,7 +84,10 @@ internal sealed class ReservationPlanner(
             if (ready.Activity == _reserved
                 || rank <= blocked++ + (now.Since(_firstBlocked.Since) / OneMoreAgentMicros))
             {
-                return new Reservation(ready.Activity, runs.TimelineAt(now).WindowFor(spec.Resources), ahead);
+                return new Reservation(ready.Activity, runs.TimelineAt(now).WindowFor(spec.Resources), ahead)
+                {
+                    Overtaking = OvertakingRule.For(state, state.View.Find(self)!, campaign.Work(ready.Index)),
+                };
             }
         }
 

@@ -253,6 +253,12 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
                select (run.Needs, Scale(run.ExpectedMicros, 1000, speed), Math.Max(0, brokerMicros - run.SinceMicros));
     }
 
+    /// <summary>An agent's open attempts that were opened by a broker time.</summary>
+    internal IEnumerable<(ActivityId Activity, Resources Needs)> OpenedBy(AgentId agent, long brokerMicros) =>
+        from run in _records.GetValueOrDefault(agent)?.Held ?? []
+        where run.Campaign is not null && run.SinceMicros <= brokerMicros
+        select (new ActivityId(run.Campaign!.Value, run.Index), run.Needs);
+
     /// <summary>Drops the reference to a campaign that may have left memory.</summary>
     internal void ClearCaches() => _lastStart = _lastStart with { Campaign = null };
 

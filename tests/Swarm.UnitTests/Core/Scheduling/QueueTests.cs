@@ -122,7 +122,7 @@ public sealed class QueueTests
         CampaignGraph graph = solo.Submit(
             small with { Name = "running" },
             Task("gate"),
-            Task("big") with { Resources = new Resources(1000, 900), After = ["gate"] },
+            Task("big") with { Resources = new Resources(1000, 900), After = ["gate"], Priority = 1 },
             small with { After = ["gate"] });
         solo.End(solo.Runs.Single(run => run.Spec.Name == "gate"), OutputManifest.Empty);
 
