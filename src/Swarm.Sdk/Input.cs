@@ -20,7 +20,7 @@ public readonly record struct Input(string Reference, string? Name = null)
     public bool IsWritable { get; init; }
 
     /// <summary>Asks for a private copy that the activity may change or delete, as <c>gunzip</c> does.</summary>
-    public Input Writable() => this with { IsWritable = true, IsReadOnly = false };
+    public Input Writable() => this with { IsWritable = true, IsReadOnly = false, IsNameImplied = false };
 
     /// <summary>Whether the activity can run without it; see <see cref="IfCompleted"/>.</summary>
     public bool IsIfCompleted { get; init; }
@@ -39,9 +39,12 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// <summary>See <see cref="UserFile.WithCompanions"/>; null for none.</summary>
     internal IReadOnlyList<string>? CompanionSuffixes { get; init; }
 
+    /// <summary>Whether <see cref="Name"/> is only the default of a <see cref="UserFile"/>.</summary>
+    internal bool IsNameImplied { get; init; }
+
     /// <summary>Stages the input under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
-    public Input As(string name) => this with { Name = name };
+    public Input As(string name) => this with { Name = name, IsNameImplied = false };
 
     /// <summary>Creates an input from a data reference.</summary>
     public static Input FromString(string reference) => new(reference);
@@ -58,4 +61,7 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// <summary>The reference, with a mark that keeps <see cref="IfCompleted"/> in a command line.</summary>
     public override string ToString() => IsIfCompleted && Campaign.Read(this) is DataRef.Output
         ? Reference + Authoring.OptionalMentions.Suffix : Reference;
+
+    /// <summary>The input for a script or a function, which chooses its path unless the author has.</summary>
+    internal Input WithoutImpliedName() => IsNameImplied ? this with { Name = null, IsNameImplied = false } : this;
 }

@@ -70,6 +70,9 @@ public sealed class UserFile
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => ToInput().As(name);
 
+    /// <summary>Shares the file instead of copying it; see <see cref="Input.ReadOnly"/>.</summary>
+    public Input ReadOnly() => ToInput().ReadOnly() with { IsNameImplied = true };
+
     /// <summary>Gives the reader a private copy; see <see cref="Input.Writable"/>.</summary>
     public Input Writable() => ToInput().Writable();
 

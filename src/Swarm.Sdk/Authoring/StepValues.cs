@@ -25,6 +25,7 @@ internal sealed class StepValues(Campaign campaign, IEnumerable<object?> items)
         Future future => ItemsOf(future.File),
         FileItem item => ItemsOf(item.Content),
         UserFile file => [file.ToInput() with { Name = null }],
+        Input input => [input.WithoutImpliedName()],
         IEnumerable items and not (string or IFormattable) => items.Cast<object?>().SelectMany(ItemsOf),
         _ => [value],
     };

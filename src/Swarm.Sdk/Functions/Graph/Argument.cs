@@ -286,6 +286,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
     // A path depends only on its input, because the other items of its activity are not known yet.
     private string Stage(Input input)
     {
+        input = input.WithoutImpliedName();
         ScriptInputs staged = new(scope, [input]);
         string path = staged.Add(input);
         string folder = Campaign.Read(input) is DataRef.Output || input.Name is not null ? "" : FolderFor(input);

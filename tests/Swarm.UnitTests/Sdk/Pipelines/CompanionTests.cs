@@ -72,6 +72,30 @@ public sealed class CompanionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_read_only_file_is_staged_where_the_unmarked_one_would_be()
+    {
+        Campaign campaign = _folder.Start();
+        UserFile[] files = Files("t/x.bam n/x.bam n/x.bai");
+        campaign.Step("script").Bash($"t {files[0].ReadOnly()} {files[1].ReadOnly()} {files[2]}");
+        campaign.Step("reads").Bash("t").Reads(files[0].ReadOnly());
+        campaign.Step("named").Bash($"t {files[0].ReadOnly().As("x.bam")}");
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        Assert.Equal(["t:in/x.bam n:in/2/x.bam n:in/2/x.bai", "t:x.bam", "t:x.bam"], graph.Activities.Select(Layout));
+        Assert.Equal(4, graph.Activities.Sum(activity => activity.Inputs.Count(input => input.IsReadOnly)));
+    }
+
+    [Fact]
+    public void A_reference_takes_the_marks_of_an_input()
+    {
+        Input input = "activity://make/x";
+
+        Assert.Equal(input.As("y"), "activity://make/x".As("y"));
+        Assert.Equal(input.IfCompleted(), "activity://make/x".IfCompleted());
+    }
+
+    [Fact]
     public async Task A_missing_or_unnameable_companion_is_refused()
     {
         Campaign campaign = _folder.Start();
