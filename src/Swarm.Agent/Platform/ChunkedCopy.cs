@@ -1,9 +1,10 @@
+using System.Buffers;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Agent.Platform;
 
-/// <summary>Copies a large file with its mode and time. Unlike <c>File.Copy</c>, it can be canceled.</summary>
+/// <summary>Copies a file with its mode, time and holes. Unlike <c>File.Copy</c>, it can be canceled.</summary>
 internal static class ChunkedCopy
 {
     internal const int ChunkBytes = 32 << 20;
@@ -22,7 +23,7 @@ internal static class ChunkedCopy
             new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
         try
         {
-            await CopyRestAsync(from, to, 0, cancellationToken);
+            await CopyRestAsync(from.SafeFileHandle, to.SafeFileHandle, 0, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -38,21 +39,35 @@ internal static class ChunkedCopy
         }
     }
 
-    /// <summary>Copies the content from an offset on, to the same offset.</summary>
-    internal static async Task CopyRestAsync(
-        FileStream from, FileStream to, long offset, CancellationToken cancellationToken)
+    /// <summary>Copies the content from an offset on, to a file that ends at that offset.</summary>
+    internal static Task CopyRestAsync(
+        SafeFileHandle from, SafeFileHandle to, long offset, CancellationToken cancellationToken) =>
+        Task.Run(() => CopyRest(from, to, offset, cancellationToken), cancellationToken);
+
+    private static void CopyRest(SafeFileHandle from, SafeFileHandle to, long offset, CancellationToken token)
     {
-        (long read, long written) = (offset, offset);
-        nint CopyChunk() => CopyRange(from.SafeFileHandle, ref read, to.SafeFileHandle, ref written, ChunkBytes, 0);
-        while (await Task.Run(CopyChunk, cancellationToken) > 0)
+        // The kernel or a file server copies without this process, but fills holes.
+        long written = offset;
+        bool isDense = !SparseFile.HasHoles(from, offset);
+        while (isDense && CopyRange(from, ref offset, to, ref written, ChunkBytes, 0) > 0)
         {
-            // The kernel or a file server copies without this process.
+            token.ThrowIfCancellationRequested();
         }
 
-        // This copies between file systems, and reports the cause if the call above has failed.
-        (from.Position, to.Position) = (read, written);
-        await from.CopyToAsync(to, BufferBytes, cancellationToken);
-        await to.FlushAsync(cancellationToken);
+        // This also copies between file systems, and reports the cause if the call above has failed.
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        try
+        {
+            for (int count; (count = RandomAccess.Read(from, buffer, offset)) > 0; offset += count)
+            {
+                token.ThrowIfCancellationRequested();
+                SparseFile.Append(to, buffer.AsSpan(0, count), offset);
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
     }
 
     [DllImport("libc", EntryPoint = "copy_file_range")]

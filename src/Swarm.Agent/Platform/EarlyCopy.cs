@@ -5,6 +5,7 @@ internal sealed class EarlyCopy : IDisposable
 {
     private readonly string _path;
     private readonly FileStream _file;
+    private long _sizeBytes;
 
     /// <exception cref="IOException">It cannot be created.</exception>
     internal EarlyCopy(string path)
@@ -27,7 +28,8 @@ internal sealed class EarlyCopy : IDisposable
     {
         try
         {
-            _file.Write(chunk);
+            SparseFile.Append(_file.SafeFileHandle, chunk, _sizeBytes);
+            _sizeBytes += chunk.Length;
             return true;
         }
         catch (IOException)
@@ -42,7 +44,7 @@ internal sealed class EarlyCopy : IDisposable
     {
         await using FileStream from = new(source, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         _file.SetLength(ConfirmedBytes);
-        await ChunkedCopy.CopyRestAsync(from, _file, ConfirmedBytes, cancellationToken);
+        await ChunkedCopy.CopyRestAsync(from.SafeFileHandle, _file.SafeFileHandle, ConfirmedBytes, cancellationToken);
         await _file.DisposeAsync();
         File.Move(_path, target);
     }

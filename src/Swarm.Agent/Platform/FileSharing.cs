@@ -40,20 +40,13 @@ internal sealed class FileSharing
             }
 
             // A small file is copied faster than a thread switch.
-            long sizeBytes = new FileInfo(source).Length;
-            if (sizeBytes <= SmallFile.MaxBytes)
+            if (new FileInfo(source).Length <= SmallFile.MaxBytes)
             {
                 File.Copy(source, target);
                 return;
             }
 
-            if (sizeBytes > ChunkedCopy.ChunkBytes)
-            {
-                await ChunkedCopy.RunAsync(source, target, cancellationToken);
-                return;
-            }
-
-            await Task.Run(() => File.Copy(source, target), cancellationToken);
+            await ChunkedCopy.RunAsync(source, target, cancellationToken);
         }
         catch (IOException failure)
         {

@@ -238,7 +238,7 @@ public sealed class ContentBudgetTests : IDisposable
     {
         using TinyDisk disk = TinyDisk.Mount(_folder.Below("tiny"), megabytes: 16);
         DiskContentStore store = new(new FabricOptions { Root = disk.Path }, _needs, _time, NullLogger.Instance);
-        byte[] content = new byte[1 << 20];
+        byte[] content = Agent.Platform.RandomBytes.New(1 << 20);
         Digest shown = await store.ImportAsync(content, CancellationToken.None);
         await store.PublishAsync(
             shown, Path.Combine(disk.Path, "shown"), executable: false, null, CancellationToken.None);

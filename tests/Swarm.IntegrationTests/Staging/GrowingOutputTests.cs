@@ -83,6 +83,31 @@ public sealed class GrowingOutputTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task The_copy_keeps_the_holes_of_its_hashed_part_and_of_the_rest()
+    {
+        byte[] content = new byte[(24 * MiB) + 3];
+        await using (FileStream file = new(_workspace.PathOf("d/f"), FileMode.Create, FileAccess.Write, 0, 0))
+        {
+            foreach (int offset in (int[])[4 * MiB, (9 * MiB) + 7, (20 * MiB) - 1])
+            {
+                await _growing.AdvanceAsync(default);
+                file.Position = offset;
+                file.WriteByte(content[offset] = 1);
+            }
+
+            file.SetLength(content.Length);
+        }
+
+        Assert.Equal(9 * MiB, HashedBytes);
+        await _site.Staging.Collector.CollectAsync(
+            new InputLayout(_workspace, []), 0, _growing, _site.Fabric.BeginPinScope(), step => step(), _ => { },
+            default);
+
+        Assert.Equal(Digest.Of(content), Digest.Of(File.ReadAllBytes(Assert.Single(Copies))));
+        Assert.InRange(DiskUse.BytesOf(Copies[0]), 0, MiB / 2);
+    }
+
     [Theory]
     [InlineData("d/f", 1)]
     [InlineData("a.bam", 0)]

@@ -113,6 +113,31 @@ public sealed class SharedCopyTests : IAsyncLifetime
         Assert.Empty(Directory.GetFiles(_site.Folders.Scratch));
     }
 
+    [Theory]
+    [InlineData("alpha", 8 << 20, false)]
+    [InlineData("alpha", (40 << 20) + 1, false)]
+    [InlineData("alpha", 8 << 20, true)]
+    [InlineData("beta", 8 << 20, false)]
+    public async Task A_sparse_input_keeps_its_holes(string agent, int sizeBytes, bool isWritable)
+    {
+        TestSite reader = agent == "alpha" ? _site : Add(agent);
+        ActivityInput input = new(DataRef.Parse("activity://make/d"), "d") { IsWritable = isWritable };
+        CampaignGraph graph = Graph(
+            [],
+            Sh("make", $"truncate -s 3000001 d; printf x >> d; truncate -s {sizeBytes} d", "d"),
+            Sh("read", $"ln d {reader.Root}/held") with { Inputs = [input] });
+        OutputManifest made = await _site.Succeed(Of(graph, "make"));
+
+        await reader.Succeed(Of(graph, "read", 1, ("make", _site.Agent, made)));
+
+        Digest digest = made.Files![0].Digest;
+        Assert.All([$"{reader.Root}/held", reader.Store.PathOf(digest, executable: false)!], path =>
+        {
+            Assert.Equal(digest, Digest.Of(File.ReadAllBytes(path)));
+            Assert.InRange(DiskUse.BytesOf(path), 0, 1 << 19);
+        });
+    }
+
     private static ulong InodeOf(string path) => FileCalls.Stat(path, follow: false)!.Value.Inode;
 
     private TestSite Add(string name) => _net.Add(name, new ExecutionOptions { Sandbox = SandboxUse.Never });

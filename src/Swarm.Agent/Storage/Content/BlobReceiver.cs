@@ -259,7 +259,7 @@ internal sealed class BlobReceiver
 
                     long offset = _length;
                     written = AfterAsync(
-                        written, count, () => RandomAccess.Write(file, coming.AsSpan(0, count), offset));
+                        written, count, () => SparseFile.Append(file, coming.AsSpan(0, count), offset));
                     hashed = AfterAsync(hashed, count, () => hash.Append(coming.AsSpan(0, count)));
                     uses[slot] = Task.WhenAll(written, hashed);
                     _length += count;
