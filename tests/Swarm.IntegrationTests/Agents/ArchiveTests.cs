@@ -1,6 +1,10 @@
+using System.Text;
 using Grpc.Core;
+using Swarm.Agent.Control.Data;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Snapshots;
+using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Execution;
@@ -109,6 +113,34 @@ public sealed class ArchiveTests : IDisposable
             "was deleted", (await Assert.ThrowsAsync<RpcException>(() => gamma.StateOfAsync("doomed"))).Message);
         Assert.Contains(
             "stays taken", (await Assert.ThrowsAsync<RpcException>(() => gamma.SubmitAsync(doomed))).Message);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Collecting_frees_and_counts_the_shared_copies_that_have_no_reader()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        await alpha.RunAsync(Graph("doomed", Step("a", "echo doomed > out")));
+        await alpha.RunAsync(Graph("kept", Step("a", "echo idle > out"), Step("b", "echo read > out")));
+        SharedCopies.Copy[] copies = await Task.WhenAll(ShareAsync("doomed"), ShareAsync("idle"), ShareAsync("read"));
+        Array.ForEach(copies[..2], alpha.Store.Shared.Release);
+        await alpha.Client.DeleteCampaignAsync(new() { Campaign = "doomed" });
+
+        Assert.Equal([("alpha", 3, 7 + 7 + 5, "")], await CollectAsync(alpha, isDryRun: true));
+        Assert.Equal([true, true, true], copies.Select(copy => File.Exists(copy.Path)));
+
+        // Only an operator's request takes a copy whose content is still needed.
+        await alpha.Get<GarbageCollector>().CollectUnattendedAsync(default);
+        Assert.Equal([false, true, true], copies.Select(copy => File.Exists(copy.Path)));
+        Assert.Equal([("alpha", 1, 5, "")], await CollectAsync(alpha, isDryRun: false));
+        Assert.Equal([false, false, true], copies.Select(copy => File.Exists(copy.Path)));
+
+        async Task<SharedCopies.Copy> ShareAsync(string line)
+        {
+            Digest digest = Digest.Of(Encoding.UTF8.GetBytes($"{line}\n"));
+            return await alpha.Store.Shared.OfBlobAsync(
+                alpha.Store.Require(digest, executable: false).Path, digest, FileStat.ReadOnly, default);
+        }
     }
 
     [RequiresTool("nats-server")]

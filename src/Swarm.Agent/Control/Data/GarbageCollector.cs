@@ -95,6 +95,7 @@ internal sealed class GarbageCollector(
             (core, _) => core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
                 .Select(file => file.Digest).ToArray(),
             cancellationToken));
+        (long copies, long copyBytes) = store.Shared.Collect(one => isOperator || garbage.Contains(one), isDryRun);
         (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
         bundled.IntersectWith(garbage);
         (long blobs, long blobBytes) = await broker.RemoveAsync(bundled, uploads, isDryRun, cancellationToken);
@@ -103,7 +104,7 @@ internal sealed class GarbageCollector(
             File.Delete(path);
         }
 
-        return (files + blobs, bytes + blobBytes);
+        return (copies + files + blobs, copyBytes + bytes + blobBytes);
     }
 
     // The campaigns in memory come last, and again if one of them was archived while the archive was read.

@@ -125,12 +125,43 @@ internal sealed class SharedCopies(
     }
 
     /// <summary>Deletes the copies that have had no reader for some time.</summary>
-    internal void RemoveUnused(TimeSpan idle)
+    internal void RemoveUnused(TimeSpan idle) =>
+        Array.ForEach(WithdrawUnused(one => time.GetElapsedTime(one.ReleasedAt) >= idle), Delete);
+
+    /// <summary>Deletes the copies of some contents at once, unless they have a reader.</summary>
+    /// <returns>The number and total size of the files whose space that frees.</returns>
+    internal (long Files, long Bytes) Collect(Predicate<Digest> isGarbage, bool isDryRun)
     {
-        Copy[] unused;
+        Copy[] unused = isDryRun ? FindUnused(IsGarbage) : WithdrawUnused(IsGarbage);
+        FileStat[] freed =
+        [
+            .. unused.Where(one => !one.IsLent).Select(one => FileCalls.Stat(one.Path, follow: false))
+                .OfType<FileStat>().Where(facts => facts.Links == 1),
+        ];
+        Array.ForEach(isDryRun ? [] : unused, Delete);
+        return (freed.Length, freed.Sum(facts => facts.SizeBytes));
+
+        bool IsGarbage(Copy copy) => isGarbage(copy.Digest);
+    }
+
+    private static Digest KeyOf(string text) => Digest.Of(Encoding.UTF8.GetBytes(text));
+
+    private static FileStat StatusOf(string path) =>
+        FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(null, path);
+
+    private Copy[] FindUnused(Predicate<Copy> condition)
+    {
         lock (_gate)
         {
-            unused = [.. _current.Values.Where(one => one.Readers == 0 && time.GetElapsedTime(one.ReleasedAt) >= idle)];
+            return [.. _current.Values.Where(one => one.Readers == 0 && condition(one))];
+        }
+    }
+
+    private Copy[] WithdrawUnused(Predicate<Copy> condition)
+    {
+        lock (_gate)
+        {
+            Copy[] unused = FindUnused(condition);
             Array.ForEach(unused, Withdraw);
             _sweep?.Dispose();
             _sweep = null;
@@ -138,15 +169,10 @@ internal sealed class SharedCopies(
             {
                 ScheduleSweep();
             }
+
+            return unused;
         }
-
-        Array.ForEach(unused, Delete);
     }
-
-    private static Digest KeyOf(string text) => Digest.Of(Encoding.UTF8.GetBytes(text));
-
-    private static FileStat StatusOf(string path) =>
-        FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(null, path);
 
     private void ScheduleSweep() =>
         _sweep ??= time.CreateTimer(_ => RemoveUnused(s_idleLimit), null, s_idleLimit / 2, Timeout.InfiniteTimeSpan);
