@@ -30,6 +30,16 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Private_files_and_those_of_private_folders_stay_private()
+    {
+        RunOrder next = await InterruptAsync(
+            "mkdir s; mkdir -m 700 s/own; echo 1 > s/own/a; echo 2 > s/b; chmod 600 s/b; echo 3 > s/c",
+            "touch new; test $(stat -c %a s/own/a s/b s/c | tr -d '\\n') = 600600$(stat -c %a new)");
+
+        await _beta.Succeed(next);
+    }
+
+    [Fact]
     public async Task What_was_removed_from_an_input_folder_does_not_come_back()
     {
         RunOrder next = await InterruptAsync("mv queue/todo queue/done", "test $(echo queue/*) = queue/done", "queue");

@@ -169,6 +169,30 @@ public sealed class PublishingTests : IAsyncLifetime
             [usual, Private, Private, usual], [ModeOf("open1"), ModeOf("key1"), ModeOf("key2"), ModeOf("open2")]);
     }
 
+    [Theory]
+    [InlineData("echo secret > d/in/key; chmod 700 d/in")]
+    [InlineData("echo secret > d/in/key; chmod 700 d")]
+    [InlineData("echo secret > d/in/key; chmod 744 d/in")]
+    [InlineData("echo secret > d/in/key; chmod 711 d/in")]
+    [InlineData("seq 400000 > d/in/key; chmod 700 d/in")]
+    [InlineData("echo secret > key; ln key d/in; chmod 700 d/in")]
+    [InlineData("mkdir -m 700 own; echo secret > own/key; ln -s ../../own/key d/in")]
+    public async Task A_file_of_a_private_folder_is_private_at_its_agent_and_after_a_transfer(string line)
+    {
+        TestSite beta = _net.Add("beta");
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", $"mkdir -p d/in; echo open > open; {line}", "d", "open"),
+            Orders.Spec("transfer", [], "alpha://shelf").Reads("activity://make") with { Name = "send" });
+        OutputManifest made = await beta.Succeed(Orders.Of(graph, "make"));
+
+        await _site.Succeed(Orders.Of(graph, "send", 1, ("make", beta.Agent, made)));
+
+        UnixFileMode usual = File.GetUnixFileMode(_site.Write("plain", "")) & (UnixFileMode)FileStat.ReadOnly;
+        Assert.Equal(Private, File.GetUnixFileMode(Path.Combine(beta.Root, $"campaigns/{graph.Id}/make/d/in/key")));
+        Assert.Equal([Private, usual], [ModeOf("in/key"), ModeOf("open")]);
+    }
+
     [Fact]
     public async Task A_transfer_keeps_a_file_private()
     {

@@ -19,6 +19,19 @@ public sealed class WorkerDataTests
     public Task A_worker_that_shares_the_root_honors_the_settings() => RunAllAsync(copies: false);
 
     [RequiresTool("nats-server")]
+    public async Task A_file_of_a_private_folder_is_private_for_its_reader()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        lender.Start(new(await lender.NewTokenAsync()) { Copies = true });
+
+        CampaignId id = await lender.SubmitAsync(
+            Sh("make", "mkdir -p d/own; chmod 700 d/own; echo 1 > d/own/a; echo 2 > d/b", "d"),
+            Sh("read", "touch new; stat -c %a d/own/a d/b new > y", "y").Reads("activity://make"));
+
+        Assert.Matches(@"^600\n(\d+)\n\1\s*$", await lender.ResultAsync(id, "read/y"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Content_is_sent_once_and_no_program_can_change_the_cache()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();

@@ -42,6 +42,9 @@ internal sealed class OutputCollector(
         MountedOutputs mounted = new(inputs, store);
         (FoundFile File, string Path)[] found = [.. Find(inputs).SelectMany(mounted.Resolve)];
         KeptLinks.RequireNone(inputs, found);
+        FolderModes folders = new(workspace.Root);
+        found = [.. found.Select(
+            one => (one.File with { Stat = folders.Restrict(one.File.Path, one.File.Stat) }, one.Path))];
         await write(() =>
         {
             keepStatus(found);
@@ -165,7 +168,8 @@ internal sealed class OutputCollector(
         try
         {
             using PrefixHash? prefix = hashed?.TakePrefix(found.File.Stat.Inode);
-            OutputFile file = await store.ImportOutputAsync(found.File.Path, status, prefix, pins, cancellationToken);
+            OutputFile file = await store.ImportOutputAsync(
+                found.File.Path, status, ContentModes.MaskOf(found.File.Stat.Mode), prefix, pins, cancellationToken);
             if (prefix?.Copy is { ConfirmedBytes: > 0 } early && file.SizeBytes >= GrowingOutputs.MinSizeBytes)
             {
                 string blob = store.Require(file.Digest, file.Executable).Path;

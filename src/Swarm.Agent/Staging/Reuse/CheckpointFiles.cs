@@ -129,6 +129,7 @@ internal sealed class CheckpointFiles(
     {
         SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
         TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
+        FolderModes folders = new(workspace.Root);
         foreach (string path in paths)
         {
             (string folder, string below) = workspace.Locate(path);
@@ -136,7 +137,8 @@ internal sealed class CheckpointFiles(
             foreach (FoundFile file in FileCalls.Stat(start, follow: true) is null ? [] : walk.Files(start))
             {
                 string name = RefPath.Join(path, file.RelativePath);
-                found[name] = RefPath.IsPlain(name) ? file : throw new SwarmException(
+                FileStat facts = folders.Restrict(file.Path, file.Stat);
+                found[name] = RefPath.IsPlain(name) ? file with { Stat = facts } : throw new SwarmException(
                     ErrorCode.OutputRejected, $"the path '{Printable.Of(name, 60)}' is too long");
             }
         }
@@ -156,6 +158,7 @@ internal sealed class CheckpointFiles(
             File.Delete(copy);
             await using (FileStream target = new(copy, FileMode.CreateNew, FileAccess.Write))
             {
+                FileCalls.SetMode(copy, (ushort)(ContentModes.Of(false, file.Stat.Mode) | FileStat.OwnerWrites));
                 if (!FileCalls.TryClone(source, target.SafeFileHandle))
                 {
                     await using FileStream content = new(source, FileAccess.Read);

@@ -188,11 +188,20 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>The same for an output, whose status may be known, and whose start may have been hashed.</summary>
     /// <remarks>
     /// It replaces an equal blob that is not in use. That one may be silently corrupt, and is a hard link to an earlier
-    /// result, which its user may change.
+    /// result, which its user may change. The mask denies readers whom the file's own mode may allow.
     /// </remarks>
     internal ValueTask<OutputFile> ImportOutputAsync(
-        string path, FileStat? status, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken token) =>
-        ImportFileAsync(path, status, isOutput: true, prefix, pins, token);
+        string path,
+        FileStat? status,
+        int modeMask,
+        PrefixHash? prefix,
+        ContentPins.Scope pins,
+        CancellationToken cancellationToken)
+    {
+        FileStat? facts = (status ?? FileCalls.Stat(path, follow: false)) is { } own
+            ? own with { Mode = (ushort)(own.Mode & ~modeMask) } : null;
+        return ImportFileAsync(path, facts, isOutput: true, prefix, pins, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public ValueTask ReceiveAsync(
@@ -487,7 +496,7 @@ internal sealed class DiskContentStore : IContentStore
 
     private bool TryAddLink(Digest digest, string path, FileStat facts)
     {
-        FileCalls.SetMode(path, StoredModeOf(facts, facts.IsExecutable));
+        FileCalls.SetMode(path, StoredModeOf(facts));
         string? blob = _blobs.TryAddLink(digest, path, facts);
         NoteUse(blob);
         return blob is not null;
@@ -497,8 +506,8 @@ internal sealed class DiskContentStore : IContentStore
         (ushort)(ContentModes.Of(executable, stored.Mode) | (isWritable ? FileStat.OwnerWrites : 0));
 
     // Unrelated activities share the empty blob, so one private file must not decide its mode.
-    private static ushort StoredModeOf(FileStat? facts, bool executable) =>
-        ContentModes.Of(executable, facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly);
+    private static ushort StoredModeOf(FileStat? facts) =>
+        ContentModes.Of(facts is { IsExecutable: true }, facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly);
 
     private async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
@@ -533,7 +542,7 @@ internal sealed class DiskContentStore : IContentStore
             await _sharing.LinkAsync(path, place, cancellationToken);
         }
 
-        Seal(place, digest, StoredModeOf(facts, beforeHashing is { IsExecutable: true }));
+        Seal(place, digest, StoredModeOf(beforeHashing));
     }
 
     // Hard links share their mode, so a blob may be stored twice: once executable and once not.

@@ -17,6 +17,9 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
     private const long MaxLeftoverBytes = 10L << 30;
     private const int LeftoverDiskParts = 10;
 
+    // ---rwxrwx
+    private const int GroupAndOthers = 0x3f;
+
     private TreeWriter? _tree;
     private IncomingFile? _file;
     private bool _isSkipping;
@@ -108,6 +111,11 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
         {
             string path = (_tree ??= new TreeWriter(FileCalls.RealPath(workspace.Root)!)).Prepare(entry);
             _file = entry.Kind == Entry.Types.Kind.File ? new IncomingFile(path, entry) : null;
+            if (entry.Kind == Entry.Types.Kind.Folder && FileCalls.Stat(path, follow: false) is { IsFolder: true } made)
+            {
+                // A private folder makes its files private.
+                FileCalls.TrySetMode(path, (ushort)(made.Permissions & (entry.Mode | ~GroupAndOthers)));
+            }
         }
     }
 }
