@@ -506,8 +506,8 @@ internal sealed class DiskContentStore : IContentStore
         (ushort)(ContentModes.Of(executable, stored.Mode) | (isWritable ? FileStat.OwnerWrites : 0));
 
     // Unrelated activities share the empty blob, so one private file must not decide its mode.
-    private static ushort StoredModeOf(FileStat? facts) =>
-        ContentModes.Of(facts is { IsExecutable: true }, facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly);
+    private static ushort StoredModeOf(FileStat? facts) => ContentModes.Of(
+        facts is { IsExecutable: true }, facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly);
 
     private async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
