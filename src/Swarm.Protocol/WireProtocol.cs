@@ -29,6 +29,12 @@ public static class WireProtocol
     /// <summary>The response header of an agent that could not catch up with the log before it answered.</summary>
     internal const string OutdatedHeader = "swarm-outdated";
 
+    /// <summary>The most files in one call of <c>FetchBatch</c>.</summary>
+    internal const int MaxBatchFiles = 512;
+
+    /// <summary>The most content in its reply.</summary>
+    internal const int MaxBatchBytes = 2 << 20;
+
     /// <summary>Formats a code for <see cref="CodeTrailer"/>.</summary>
     public static string TextOf(ErrorCode code) => ((int)code).ToString(CultureInfo.InvariantCulture);
 

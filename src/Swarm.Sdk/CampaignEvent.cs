@@ -23,6 +23,9 @@ public sealed record CampaignEvent(
     /// <summary>What the message says, as data: the exit code, the cause of a loss, or a wait.</summary>
     public StatusFacts Facts { get; init; } = StatusFacts.None;
 
+    /// <summary>The activity's position in the campaign; -1 for the campaign as a whole.</summary>
+    internal int Index { get; init; }
+
     /// <summary>The value of a call that has completed, if the watch asked and the log has it; else empty.</summary>
     internal ReadOnlyMemory<byte> Value { get; init; }
 

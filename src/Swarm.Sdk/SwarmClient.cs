@@ -175,6 +175,10 @@ public sealed class SwarmClient : IDisposable
             NamePattern = filter.Name,
             WithResults = filter.Outputs == OutputScope.Final || filter.WithPlaces,
             Step = filter.Step,
+            Indexes = { filter.Indexes },
+
+            // An agent that ignores the indices lists only their range.
+            FromIndex = filter.Indexes.DefaultIfEmpty().Min(),
             Outputs = filter.Outputs switch
             {
                 OutputScope.Final => ListActivitiesRequest.Types.Outputs.Final,
@@ -191,7 +195,8 @@ public sealed class SwarmClient : IDisposable
                 yield return CampaignMapper.Of(activity);
             }
 
-            if (page.NextIndex <= request.FromIndex)
+            if (page.NextIndex <= request.FromIndex
+                || page.NextIndex > filter.Indexes.DefaultIfEmpty(int.MaxValue).Max())
             {
                 yield break;
             }

@@ -179,6 +179,9 @@ internal sealed class ControlService(
                 return data.FetchAsync(request, caller, token);
             });
 
+    public override Task<V1.FetchBatchReply> FetchBatch(V1.FetchBatchRequest request, ServerCallContext context) =>
+        ReplayAsync(context, (caller, token) => Task.FromResult(data.FetchBatch(request, caller, token)));
+
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
         SelectAsync(
             context,

@@ -14,7 +14,7 @@ internal static class ProgramAccess
     {
         nameof(Api.AgentStatus), nameof(Api.ListAgents), nameof(Api.Put), nameof(Api.Append), nameof(Api.ReadProgram),
         nameof(Api.WatchCampaign), nameof(Api.ShowCampaign), nameof(Api.ShowActivity), nameof(Api.Locate),
-        nameof(Api.Fetch), nameof(Api.FindMissingResults), nameof(Api.RetryCampaign),
+        nameof(Api.Fetch), nameof(Api.FetchBatch), nameof(Api.FindMissingResults), nameof(Api.RetryCampaign),
     }.Select(name => $"/swarm.v1.Control/{name}").ToFrozenSet(StringComparer.Ordinal);
 
     internal static bool Admits(HttpContext call) => s_methods.Contains(call.MethodPath());

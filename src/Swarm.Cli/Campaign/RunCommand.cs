@@ -154,7 +154,15 @@ internal static class RunCommand
             Directory.CreateDirectory(folder);
         }
 
-        UnfinishedCampaigns unfinished = new(context);
+        UnfinishedCampaigns unfinished = new(context)
+        {
+            SavesWith = options.Results switch
+            {
+                null => null,
+                { } flat when PegasusFile.IsWorkflow(options.File) => [flat, "--flat"],
+                { } tree => [tree],
+            },
+        };
         try
         {
             return ManagedRuntime.IsPresent && WorkflowFileImporter.IsDocument(options.File)
@@ -313,8 +321,7 @@ internal static class RunCommand
         }
 
         string idle = unfinished.IdleMessage;
-        unfinished.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
-            + ShellWords.Join(["swarm", "data", "get", notice.Id, options.Results!]) + context.AgentFlag;
+        unfinished.IdleMessage = options.Results is null ? idle : unfinished.Unsaved(notice.Id);
         unfinished.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {

@@ -32,6 +32,9 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
     /// <summary>The message for an interrupt when no campaign is running.</summary>
     internal string IdleMessage { get; set; } = "Interrupted; nothing was dispatched.";
 
+    /// <summary>The arguments of <c>swarm data get</c> after the campaign; null if no results are saved.</summary>
+    internal IReadOnlyList<string>? SavesWith { get; init; }
+
     internal void Add(CampaignNotice campaign)
     {
         Submitting = null;
@@ -54,6 +57,10 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
                 cancels ? await CancelAsync(client, one.Id, limit.Token)
                 : one.Writer == 0 ? Interrupted(one.Id)
                 : Describe(one.Id, await new ProgramWatch(client, one).LeaveAsync(brief.Token)));
+            if (SavesWith is not null && one.Id != Submitting)
+            {
+                context.Terminal.WriteMessage(Unsaved(one.Id));
+            }
         }
 
         if (left.Length == 0)
@@ -75,6 +82,10 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
             return $"Campaign {id} may have been accepted, and is not canceled.{NextSteps(id)}";
         }
     }
+
+    /// <summary>The message that explains how to get the results that the command has not saved.</summary>
+    internal string Unsaved(string id) => "Interrupted before all results were saved. To save the rest: "
+        + ShellWords.Join(["swarm", "data", "get", id, .. SavesWith ?? []]) + context.AgentFlag;
 
     /// <summary>The message that explains how to reattach to a running campaign.</summary>
     internal string Detached(string id) => $"Detached; the campaign keeps running.{NextSteps(id)}";

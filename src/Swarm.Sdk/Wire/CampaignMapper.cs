@@ -92,6 +92,7 @@ internal static class CampaignMapper
         })
     {
         Facts = FactsCodec.OfMessage(wire.Facts, Of(wire.Code), wire.Message),
+        Index = wire.Activity,
         Value = wire.Value.Memory,
     };
 

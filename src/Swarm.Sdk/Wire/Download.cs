@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Swarm.Protocol;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
@@ -7,7 +9,6 @@ internal sealed class Download(SwarmClient client, string reference)
 {
     private const int MaxPieceBytes = 16 << 20;
     private const int MaxFetches = 8;
-    private const int MaxBatchFiles = 512;
     private const int MaxBatchedBytes = 1 << 20;
 
     // Over the network, a batch has to fill a long round trip.
@@ -19,11 +20,18 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>Decides whether a file is fetched to a full path; null to fetch all.</summary>
     internal Func<string, OutputFile, Task<bool>>? MayWrite { get; init; }
 
-    /// <summary>The contents that need not be fetched; null for none.</summary>
+    /// <summary>The contents of all files; null to fetch them.</summary>
     internal IReadOnlyDictionary<Digest, byte[]>? Contents { get; init; }
 
-    /// <summary>Is called with downloaded files before they replace anything; null for no call.</summary>
-    internal Func<IEnumerable<OutputFile>, Task>? Admit { get; init; }
+    /// <summary>
+    /// Whether a file's content is already at its place. It is then kept if its mode is right too. Null to keep none.
+    /// </summary>
+    internal Func<OutputFile, Task<bool>>? IsPresent { get; init; }
+
+    /// <summary>
+    /// Is called with the downloaded files before they replace anything, and with the kept ones; null for no call.
+    /// </summary>
+    internal Func<IEnumerable<OutputFile>, IEnumerable<OutputFile>, Task>? Admit { get; init; }
 
     /// <summary>Whether no holder delivers the data, be it lost before the transfer or during it.</summary>
     internal static bool IsUnavailable(SwarmException failure) =>
@@ -83,7 +91,7 @@ internal sealed class Download(SwarmClient client, string reference)
         string target = Directory.Exists(full) || path.EndsWith('/')
             ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
         Part part = new(file, target) { IsListed = Listed(places).Contains(file.Digest) };
-        await SaveBatchAsync([part], new SavedTimes(), cancellationToken).ConfigureAwait(false);
+        await SaveBatchAsync([part], cancellationToken).ConfigureAwait(false);
         return [target];
     }
 
@@ -142,59 +150,91 @@ internal sealed class Download(SwarmClient client, string reference)
             Directory.CreateDirectory(Below(full, directory));
         }
 
-        SavedTimes times = new();
+        // Where times cannot be set, only the order of saving orders the files.
+        Lazy<UnixFileMode?> freshMode = new(() => PartFiles.Probe(full));
         HashSet<Digest> listed = Listed(places);
-        List<Part> batch = [];
-        long batchBytes = 0;
-        foreach (OutputFile file in places.Files.OrderBy(file => file.WriteOrder))
+        Part[] parts =
+        [
+            .. places.Files.OrderBy(file => file.WriteOrder)
+                .Select(file => new Part(file, Below(full, file.Path)) { IsListed = listed.Contains(file.Digest) }),
+        ];
+        try
         {
-            batch.Add(new Part(file, Below(full, file.Path)) { IsListed = listed.Contains(file.Digest) });
-            batchBytes += file.SizeBytes;
-            bool isLarge =
-                client.Connection.IsRemote ? batchBytes > RemoteBatchBytes : file.SizeBytes > MaxBatchedBytes;
-
-            // Where times cannot be set, only the order of saving orders the files.
-            if (batch.Count == MaxBatchFiles || isLarge || !times.CanBeSet)
+            foreach (List<Part> batch in Batches(parts, () => freshMode.Value is not null))
             {
-                await SaveBatchAsync(batch, times, cancellationToken).ConfigureAwait(false);
-                batch.Clear();
-                batchBytes = 0;
+                await FindKeptAsync(batch, freshMode, cancellationToken).ConfigureAwait(false);
+                await SaveBatchAsync(batch, cancellationToken).ConfigureAwait(false);
             }
         }
+        finally
+        {
+            SavedTimes.Order(parts.Where(part => part.IsSaved).Select(part => (part.Target, part.File.WriteOrder)));
+        }
 
-        await SaveBatchAsync(batch, times, cancellationToken).ConfigureAwait(false);
         return [.. places.Files.Select(file => Below(full, file.Path))];
     }
 
-    // Those who may not read the file may not write it either.
-    private static void Restrict(string path, int modeMask)
+    private IEnumerable<List<Part>> Batches(Part[] parts, Func<bool> mayMixRanks)
     {
-        UnixFileMode readers = (UnixFileMode)modeMask & (UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-        if (readers == UnixFileMode.None || OperatingSystem.IsWindows())
+        List<Part> batch = [];
+        long batchBytes = 0;
+        foreach ((int index, Part part) in parts.Index())
+        {
+            batch.Add(part);
+            batchBytes += part.File.SizeBytes;
+            bool isLarge =
+                client.Connection.IsRemote ? batchBytes > RemoteBatchBytes : part.File.SizeBytes > MaxBatchedBytes;
+            if (index == parts.Length - 1 || batch.Count == WireProtocol.MaxBatchFiles || isLarge
+                || (parts[index + 1].File.WriteOrder != part.File.WriteOrder && !mayMixRanks()))
+            {
+                yield return batch;
+                (batch, batchBytes) = ([], 0);
+            }
+        }
+    }
+
+    private async Task FindKeptAsync(
+        List<Part> batch, Lazy<UnixFileMode?> freshMode, CancellationToken cancellationToken)
+    {
+        ConcurrentQueue<Part> present = [];
+        await Parallel.ForEachAsync(IsPresent is null ? [] : batch, cancellationToken, async (part, _) =>
+        {
+            if (await IsPresent!(part.File).ConfigureAwait(false))
+            {
+                present.Enqueue(part);
+            }
+        }).ConfigureAwait(false);
+        if (present.IsEmpty || freshMode.Value is not { } fresh)
         {
             return;
         }
 
-        try
+        IReadOnlyDictionary<Digest, int> masks = Contents?.ToDictionary(one => one.Key, _ => 0)
+            ?? await new BatchFetch(client.Connection)
+                .ModeMasksAsync([.. present.Select(part => part.File)], cancellationToken).ConfigureAwait(false);
+        foreach (Part part in present)
         {
-            File.SetUnixFileMode(path, File.GetUnixFileMode(path) & ~(readers | (UnixFileMode)((int)readers >> 1)));
-        }
-        catch (Exception unsupported) when (unsupported is IOException or UnauthorizedAccessException)
-        {
-            // A file system such as FAT has no modes.
+            part.IsKept = masks.TryGetValue(part.File.Digest, out int mask) && File.Exists(part.Target)
+                && SavedModes.Of(part.Target) == SavedModes.For(fresh, mask, part.File.Executable);
         }
     }
 
-    private async Task SaveBatchAsync(List<Part> batch, SavedTimes times, CancellationToken cancellationToken)
+    private async Task SaveBatchAsync(List<Part> batch, CancellationToken cancellationToken)
     {
+        Part[] wanted = [.. batch.Where(part => !part.IsKept)];
+        Dictionary<Digest, (ReadOnlyMemory<byte> Content, int ModeMask)> contents =
+            Contents?.ToDictionary(one => one.Key, one => (new ReadOnlyMemory<byte>(one.Value), 0))
+            ?? await new BatchFetch(client.Connection)
+                .ContentsAsync(wanted.Select(part => part.File), cancellationToken).ConfigureAwait(false);
         Dictionary<string, BatchSync?> syncs = [];
         try
         {
-            foreach ((string folder, int count) in batch.CountBy(part => part.Folder))
+            foreach (IGrouping<string, Part> folder in batch.GroupBy(part => part.Folder))
             {
-                Directory.CreateDirectory(folder);
-                PartFiles.Sweep(folder);
-                syncs[folder] = count >= MinFilesPerSync ? BatchSync.TryBegin(folder) : null;
+                Directory.CreateDirectory(folder.Key);
+                PartFiles.Sweep(folder.Key);
+                syncs[folder.Key] =
+                    folder.Count(part => !part.IsKept) >= MinFilesPerSync ? BatchSync.TryBegin(folder.Key) : null;
             }
 
             // After a failure the fetches that have begun go on, and the complete files are saved.
@@ -204,7 +244,7 @@ internal sealed class Download(SwarmClient client, string reference)
                 new ParallelOptions { MaxDegreeOfParallelism = fetches, CancellationToken = cancellationToken },
                 (part, _) => client.Connection.Fetches.RunAsync(
                     part.File.SizeBytes,
-                    () => FetchAsync(part, writesThrough: syncs[part.Folder] is null, cancellationToken),
+                    () => FetchAsync(part, contents, writesThrough: syncs[part.Folder] is null, cancellationToken),
                     cancellationToken));
             await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (BatchSync? sync in syncs.Values)
@@ -212,13 +252,14 @@ internal sealed class Download(SwarmClient client, string reference)
                 sync?.Flush();
             }
 
-            Part[] complete = [.. batch.Where(part => part.IsComplete)];
-            await (Admit?.Invoke(complete.Select(part => part.File)) ?? Task.CompletedTask).ConfigureAwait(false);
+            Part[] complete = [.. wanted.Where(part => part.IsComplete)];
+            IEnumerable<OutputFile> kept = batch.Where(part => part is { IsKept: true, IsSaved: true })
+                .Select(part => part.File);
+            await (Admit?.Invoke(complete.Select(part => part.File), kept) ?? Task.CompletedTask).ConfigureAwait(false);
             foreach (Part part in complete)
             {
                 File.Move(part.Temporary!, part.Target, overwrite: true);
-                part.Temporary = null;
-                times.Set(part.Target, part.File.WriteOrder);
+                (part.Temporary, part.IsSaved) = (null, true);
             }
 
             await fetching.ConfigureAwait(false);
@@ -237,11 +278,19 @@ internal sealed class Download(SwarmClient client, string reference)
         }
     }
 
-    private async ValueTask FetchAsync(Part part, bool writesThrough, CancellationToken cancellationToken)
+    private async ValueTask FetchAsync(
+        Part part, Dictionary<Digest, (ReadOnlyMemory<byte> Content, int ModeMask)> contents, bool writesThrough,
+        CancellationToken cancellationToken)
     {
         (OutputFile file, string target) = part;
         if (MayWrite is not null && !await MayWrite(target, file).ConfigureAwait(false))
         {
+            return;
+        }
+
+        if (part.IsKept)
+        {
+            part.IsSaved = true;
             return;
         }
 
@@ -252,15 +301,16 @@ internal sealed class Download(SwarmClient client, string reference)
         FileOptions options = writesThrough ? FileOptions.WriteThrough : FileOptions.None;
         using (FileStream stream = new(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, options))
         {
-            if (Contents?.GetValueOrDefault(file.Digest) is { } content)
+            if (contents.TryGetValue(file.Digest, out (ReadOnlyMemory<byte> Content, int ModeMask) known))
             {
-                await stream.WriteAsync(content, cancellationToken).ConfigureAwait(false);
+                SavedModes.Restrict(temporary, known.ModeMask);
+                RandomAccess.Write(stream.SafeFileHandle, known.Content.Span, 0);
             }
             else
             {
                 ResumingFetch fetch = new(client.Connection, file.Digest.ToString(), stream)
                 {
-                    OnModeMask = mask => Restrict(temporary, mask),
+                    OnModeMask = mask => SavedModes.Restrict(temporary, mask),
                     LeavesHoles = true,
                     ListedAs = part.IsListed ? file.Path : null,
                     ListedBy = reference.Contains("://", StringComparison.Ordinal) ? reference : "",
@@ -269,12 +319,9 @@ internal sealed class Download(SwarmClient client, string reference)
             }
         }
 
-        if (file.Executable && !OperatingSystem.IsWindows())
+        if (file.Executable)
         {
-            // Those who may read a program may run it.
-            UnixFileMode mode = File.GetUnixFileMode(temporary);
-            UnixFileMode readers = mode & (UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-            File.SetUnixFileMode(temporary, mode | UnixFileMode.UserExecute | (UnixFileMode)((int)readers >> 2));
+            SavedModes.MakeRunnable(temporary);
         }
 
         part.IsComplete = true;
@@ -290,5 +337,10 @@ internal sealed class Download(SwarmClient client, string reference)
         internal string? Temporary { get; set; }
 
         internal bool IsComplete { get; set; }
+
+        /// <summary>Whether the target already has its content and mode.</summary>
+        internal bool IsKept { get; set; }
+
+        internal bool IsSaved { get; set; }
     }
 }

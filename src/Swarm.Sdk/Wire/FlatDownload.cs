@@ -19,6 +19,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private readonly ConcurrentDictionary<string, InputGuard> _guards = [];
     private readonly Dictionary<string, (string Activity, Digest Digest)> _claims = [];
     private readonly Dictionary<string, List<(string Name, string Path)>> _saved = [];
+    private readonly ConcurrentDictionary<string, List<(string Path, int Rank)>> _ranked = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
     private readonly ResultFolder _files = new(folder, campaign);
@@ -75,10 +76,17 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     internal async Task<IReadOnlyList<string>> FinishAsync(CancellationToken cancellationToken)
     {
         _missing.Clear();
+        List<ActivitySummary> listed = await client
+            .ListActivitiesAsync(campaign, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
         await SaveAllAsync(
-            client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
-                .Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}")),
+            listed.Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}"))
+                .ToAsyncEnumerable(),
             cancellationToken).ConfigureAwait(false);
+        ResultOrder order = new(client, campaign);
+        await order.PrepareAsync(listed, cancellationToken).ConfigureAwait(false);
+        listed.ForEach(activity => order.Add(activity.Index, _ranked.GetValueOrDefault(activity.Name) ?? []));
+        order.Apply();
         string[] saved = [.. Saved.Select(file => file.Path).Distinct().Order(StringComparer.Ordinal)];
         _stale =
         [
@@ -174,21 +182,28 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         {
             DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
             List<(string Name, string Path)> files = [];
+            List<(string Path, int Rank)> ranked = [];
             foreach ((string root, DataPlaces part, IEnumerable<string> names) in Split(activity, places))
             {
                 string target = Claim(activity, root, part);
                 Download download = new(client, reference)
                 {
                     MayWrite = (path, file) => GuardOf(root).MayWriteAsync(activity, path, file, cancellationToken),
-                    Admit = made =>
-                        _update?.AdmitAsync(InFolder(target, made), activity, 0, cancellationToken)
+                    IsPresent = file => _update is not null && InFolder(target, [file]).FirstOrDefault() is { } placed
+                        ? _update.IsPresentAsync(placed, cancellationToken) : Task.FromResult(false),
+                    Admit = (made, kept) => _update?.AdmitAsync(
+                        InFolder(target, made), InFolder(target, kept), activity, 0, cancellationToken)
                         ?? Task.CompletedTask,
                 };
-                files.AddRange(
-                    names.Zip(await download.SaveAllAsync(part, target, cancellationToken).ConfigureAwait(false)));
+                IReadOnlyList<string> paths =
+                    await download.SaveAllAsync(part, target, cancellationToken).ConfigureAwait(false);
+                files.AddRange(names.Zip(paths));
+                ranked.AddRange(paths.Zip(part.Files.Select(file => file.WriteOrder))
+                    .Where(one => !GuardOf(root).IsInput(one.First)));
                 _update?.Confirm(InFolder(target, part.Files));
             }
 
+            _ranked[activity] = ranked;
             lock (_lock)
             {
                 _saved[activity] = files;

@@ -41,19 +41,36 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Inpu
     internal bool HasSaved(OutputFile file) => _saved.GetValueOrDefault(file.Path) is { } saved
         && saved.Sha256 == $"{file.Digest}" && Record.Find(file.Path) == saved && File.Exists(folder.PathOf(file.Path));
 
+    /// <summary>Whether this update has saved a file at a path, and no other has put different content there.</summary>
+    internal bool HasContentAt(string path) =>
+        _saved.GetValueOrDefault(path) is { } saved && Record.Find(path)?.Sha256 == saved.Sha256;
+
+    /// <summary>
+    /// Whether a result's content is at its place. The file is hashed, because an edit may keep its size and time.
+    /// </summary>
+    internal async Task<bool> IsPresentAsync(OutputFile file, CancellationToken cancellationToken) =>
+        (Record.Find(file.Path) is not { } recorded || recorded.Sha256 == $"{file.Digest}")
+        && await FileContent.IsAsync(folder.PathOf(file.Path), [file], cancellationToken).ConfigureAwait(false);
+
     /// <summary>Makes room for downloaded files just before they get their names, and records them.</summary>
     /// <param name="files">The files, with their paths in the folder.</param>
+    /// <param name="kept">Those that were already there, and are only recorded.</param>
     /// <param name="activity">The name of their activity.</param>
     /// <param name="attempt">Its attempt; 0 if that is not known.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <exception cref="IOException">A file that is in the way cannot be moved.</exception>
     internal async Task AdmitAsync(
-        IEnumerable<OutputFile> files, string activity, int attempt, CancellationToken cancellationToken)
+        IEnumerable<OutputFile> files, IEnumerable<OutputFile> kept, string activity, int attempt,
+        CancellationToken cancellationToken)
     {
         SavedResult[] admitted = [.. files.Select(file => SavedResult.Of(file, run, activity, attempt))];
 
         // A project's file stays the user's, because later runs do not send recorded files.
-        SavedResult[] recorded = [.. admitted.Where(file => !guard.IsInput(folder.PathOf(file.Path)))];
+        SavedResult[] recorded =
+        [
+            .. admitted.Concat(kept.Select(file => SavedResult.Of(file, run, activity, attempt)))
+                .Where(file => !guard.IsInput(folder.PathOf(file.Path))),
+        ];
         foreach (SavedResult file in admitted.Where(file => File.Exists(folder.PathOf(file.Path))))
         {
             OutputFile[] replaceable = Record.Find(file.Path) is { } old

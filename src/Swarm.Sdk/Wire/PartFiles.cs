@@ -22,6 +22,27 @@ internal static class PartFiles
         $".{string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameLength))}"
             + $".{Guid.NewGuid():N}.{s_scope}.{processId}.part");
 
+    /// <summary>
+    /// Finds the mode of a new file in a folder, which depends on the umask, on ACLs and on the file system.
+    /// </summary>
+    /// <returns>Null if no file can be made there, or its time cannot be set.</returns>
+    internal static UnixFileMode? Probe(string folder)
+    {
+        string path = For(Path.Combine(folder, "probe"), Environment.ProcessId);
+        try
+        {
+            Directory.CreateDirectory(folder);
+            using (File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, options: FileOptions.DeleteOnClose))
+            {
+                return SavedTimes.TrySet(path, File.GetLastWriteTimeUtc(path)) ? SavedModes.Of(path) : null;
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Removes the leftovers in a folder. Thousands of results may go there, so it is listed once.</summary>
     internal static void Sweep(string folder)
     {

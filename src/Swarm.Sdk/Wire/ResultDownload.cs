@@ -11,10 +11,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 {
     private const int MaxNamed = 5;
 
-    // A listing looks at every activity, so it may take only a small share of the agent's time.
-    private const int PausePerListing = 20;
-
-    private static readonly TimeSpan s_minPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<int, IReadOnlyList<string>> _written = [];
     private readonly ConcurrentDictionary<int, string> _missing = [];
@@ -26,6 +23,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private FolderUpdate _update = null!;
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
+    private ResultOrder _order = null!;
     private bool _isLastPass;
     private Exception? _lastRefusal;
 
@@ -38,36 +36,45 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     /// <param name="cancellationToken">Ends those downloads too. Neither token causes an exception.</param>
     internal async Task FollowAsync(string campaign, CancellationToken ended, CancellationToken cancellationToken)
     {
-        TimeProvider time = client.Connection.Time;
         HashSet<(int Index, int Attempt)> seen = [];
-        (long change, TimeSpan pause) = (0, s_minPause);
-        while (!cancellationToken.IsCancellationRequested)
+        _order = new ResultOrder(client, campaign);
+        try
+        {
+            await foreach (IReadOnlyList<int> completed
+                in CompletedActivities.ReadAsync(client.Connection, campaign, ended).ConfigureAwait(false))
+            {
+                while (!await TrySaveAsync(completed).ConfigureAwait(false))
+                {
+                    await Task.Delay(s_retryPause, client.Connection.Time, ended).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (Exception end) when (end is IOException or UnauthorizedAccessException or OperationCanceledException)
+        {
+            // The last pass saves the rest.
+        }
+
+        async Task<bool> TrySaveAsync(IReadOnlyList<int> completed)
         {
             try
             {
-                await Task.Delay(pause, time, ended).ConfigureAwait(false);
-                CampaignSummary now = await client.SummaryOfAsync(campaign, ended).ConfigureAwait(false);
-                if (now.LastChange == change || now.Completed == 0)
+                List<ActivitySummary> listed = await client
+                    .ListActivitiesAsync(campaign, new() { Outputs = OutputScope.Final, Indexes = completed }, ended)
+                    .Where(activity => !seen.Contains((activity.Index, activity.Attempt)))
+                    .ToListAsync(ended).ConfigureAwait(false);
+                if (listed.Count > 0)
                 {
-                    continue;
+                    CampaignSummary run = _run ?? await client.SummaryOfAsync(campaign, ended).ConfigureAwait(false);
+                    await SaveAllAsync(run, listed, cancellationToken).ConfigureAwait(false);
+                    seen.UnionWith(listed.Select(activity => (activity.Index, activity.Attempt)));
                 }
 
-                long began = time.GetTimestamp();
-                List<ActivitySummary> listed = await ListAsync(campaign, OutputScope.Final, cancellationToken)
-                    .Where(activity => !seen.Contains((activity.Index, activity.Attempt)))
-                    .ToListAsync(cancellationToken).ConfigureAwait(false);
-                pause = s_minPause + (time.GetElapsedTime(began) * PausePerListing);
-                await SaveAllAsync(now, listed.ToAsyncEnumerable(), cancellationToken).ConfigureAwait(false);
-                seen.UnionWith(listed.Select(activity => (activity.Index, activity.Attempt)));
-                change = now.LastChange;
+                return true;
             }
             catch (SwarmException)
             {
-                // The agent may be back after the next pause.
-            }
-            catch (Exception end) when (end is IOException or UnauthorizedAccessException or OperationCanceledException)
-            {
-                return;
+                // The agent may be back after a pause.
+                return false;
             }
         }
     }
@@ -100,7 +107,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _unwritten.Clear();
         _claims = new ResultClaims();
         _emptyFolders.Clear();
-        IAsyncEnumerable<ActivitySummary> activities = ListAsync(summary.Id, scope, cancellationToken);
+        _order = new ResultOrder(client, summary.Id);
+        IAsyncEnumerable<ActivitySummary> activities =
+            client.ListActivitiesAsync(summary.Id, new ActivityFilter { Outputs = scope }, cancellationToken);
         if (scope == OutputScope.Final && summary.Failed > 0)
         {
             ActivityFilter failed = new() { States = [ActivityState.Failed], WithPlaces = true };
@@ -110,7 +119,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
         // Another run may have replaced what was saved while the campaign ran.
         await (_run is null ? Task.CompletedTask : _update.Record.ReadAsync(cancellationToken)).ConfigureAwait(false);
-        await SaveAllAsync(summary, activities, cancellationToken).ConfigureAwait(false);
+        List<ActivitySummary> listed = await activities.ToListAsync(cancellationToken).ConfigureAwait(false);
+        await SaveAllAsync(summary, listed, cancellationToken).ConfigureAwait(false);
         HashSet<string> valid = await SettleOthersAsync(summary, scope, cancellationToken).ConfigureAwait(false);
         IEnumerable<string> warnings = await _update.FinishAsync(Belongs, cancellationToken).ConfigureAwait(false);
         warn([.. warnings, .. _guard.Warnings]);
@@ -130,14 +140,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _guard.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
 
-        // Where a result could not be saved, that of another run remains.
+        // Where a result could not be saved, that of another run remains. An equal file is a result of both.
         bool Belongs(string path) => valid.Contains(path) || _guard.IsInput(_files.PathOf(path))
-            || (_claims.Contains(path) && _update.Record.Find(path)?.IsOf(summary) != false);
+            || (_claims.Contains(path)
+                && (_update.Record.Find(path)?.IsOf(summary) != false || _update.HasContentAt(path)));
     }
-
-    private IAsyncEnumerable<ActivitySummary> ListAsync(
-        string campaign, OutputScope scope, CancellationToken cancellationToken) =>
-        client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = scope }, cancellationToken);
 
     private async Task RequireCompleteAsync(string campaign, CancellationToken cancellationToken)
     {
@@ -212,7 +219,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     }
 
     private async Task SaveAllAsync(
-        CampaignSummary campaign, IAsyncEnumerable<ActivitySummary> activities, CancellationToken cancellationToken)
+        CampaignSummary campaign, List<ActivitySummary> activities, CancellationToken cancellationToken)
     {
         if (_run is null)
         {
@@ -224,12 +231,20 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _guard.Inputs = new(DispatchRecord.Read(campaign.Id).Inputs);
         }
 
-        await Parallel.ForEachAsync(
-            activities,
-            FetchSlots.ForActivities(client.Connection, cancellationToken),
-            (activity, token) => FailureLogs.MayExistFor(activity)
-                ? SaveLogsAsync(campaign.Id, activity, token)
-                : SaveOneAsync(campaign.Id, activity, token)).ConfigureAwait(false);
+        await _order.PrepareAsync(activities, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await Parallel.ForEachAsync(
+                activities,
+                FetchSlots.ForActivities(client.Connection, cancellationToken),
+                (activity, token) => FailureLogs.MayExistFor(activity)
+                    ? SaveLogsAsync(campaign.Id, activity, token)
+                    : SaveOneAsync(campaign.Id, activity, token)).ConfigureAwait(false);
+        }
+        finally
+        {
+            _order.Apply();
+        }
     }
 
     private async Task OpenAsync(CampaignSummary campaign, CancellationToken cancellationToken)
@@ -292,6 +307,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             wanted = await MakeRoomAsync(activity, wanted, cancellationToken).ConfigureAwait(false);
             await download.SaveAllAsync(wanted, folder, cancellationToken).ConfigureAwait(false);
             _update.Confirm(wanted.Files);
+            _order.Add(
+                activity.Index,
+                results.Files.Where(file => _update.HasContentAt(file.Path))
+                    .Select(file => (_files.PathOf(file.Path), file.WriteOrder)));
             foreach (string empty in wanted.EmptyDirectories)
             {
                 _emptyFolders.Enqueue(empty);
@@ -334,7 +353,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         {
             Contents = contents,
             MayWrite = (target, file) => _guard.MayWriteAsync(activity.Name, target, file, cancellationToken),
-            Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
+            IsPresent = file => _update.IsPresentAsync(file, cancellationToken),
+            Admit = (made, kept) => _update.AdmitAsync(made, kept, activity.Name, activity.Attempt, cancellationToken),
         };
 
     // Sets aside what other runs and attempts saved in an activity's output folders.

@@ -41,6 +41,9 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     /// <summary>Whether to ask for <see cref="CampaignEvent.Value"/>.</summary>
     internal bool WithValues { get; init; }
 
+    /// <summary>Is told when the watch waits for an agent; null if another watch reports that.</summary>
+    internal Action<string>? OnNote { get; init; } = note => link.OnNote?.Invoke(note);
+
     /// <summary>The events, each once, in order.</summary>
     /// <exception cref="SwarmException">
     /// No agent has responded in time, the campaign is unknown, or the log has lost events that were returned.
@@ -68,12 +71,12 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             if (++_tries > QuietFailures && _unknownSince is not null && !_hasNotedUnknown)
             {
                 _hasNotedUnknown = true;
-                link.OnNote?.Invoke("Note: the agent no longer knows this campaign; see 'swarm pool lost'. "
+                OnNote?.Invoke("Note: the agent no longer knows this campaign; see 'swarm pool lost'. "
                     + $"Waiting up to {(int)Reconnect.MinLimit.TotalMinutes} minutes in case it is only behind.");
             }
             else if (_tries == QuietFailures + 1)
             {
-                link.OnNote?.Invoke("Note: the agent does not answer. "
+                OnNote?.Invoke("Note: the agent does not answer. "
                     + $"Waiting up to {(int)_reconnect.Limit.TotalMinutes} minutes for it; "
                     + $"'swarm campaign watch {campaign}' follows the campaign later or on another agent.");
             }
@@ -112,7 +115,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         (_unknownSince, _hasNotedUnknown) = (null, false);
         if (Interlocked.Exchange(ref _tries, 0) > QuietFailures)
         {
-            link.OnNote?.Invoke("Note: the agent answers again.");
+            OnNote?.Invoke("Note: the agent answers again.");
         }
     }
 

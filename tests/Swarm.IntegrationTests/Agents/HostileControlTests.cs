@@ -110,6 +110,7 @@ public sealed class HostileControlTests
             ("ShowActivity", activity), ("ExplainActivity", activity),
             ("ActivityLogs", new V1.LogsRequest { Campaign = "known", Activity = "a", Attempt = 1, TailLines = 2 }),
             ("Fetch", new V1.FetchRequest { Reference = "known/a", Offset = 1 }),
+            ("FetchBatch", new V1.FetchBatchRequest { Digests = { ModelCodec.Encode(Digest.Of("made\n"u8)) } }),
             ("Locate", new V1.LocateRequest { Reference = "alpha://campaigns/known/a/x" }),
             ("FindMissingResults", new V1.MissingResultsRequest { Campaign = "known", Activities = { "a" } }),
             ("Transfers", new V1.TransfersRequest { Campaign = "known" }),

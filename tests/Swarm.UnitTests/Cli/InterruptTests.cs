@@ -70,6 +70,20 @@ public sealed class InterruptTests : IAsyncLifetime
         Assert.Contains("Canceled campaign second.", stderr);
     }
 
+    [RequiresTool("python3")]
+    public async Task The_command_that_saves_the_other_results_is_named_also_after_a_cancellation()
+    {
+        string results = Path.Combine(_agent.Folder.FullName, "out");
+        foreach (string[] options in (string[][])[[], ["--cancel-on-exit"]])
+        {
+            _agent.Watches.Clear();
+
+            string stderr = await InterruptAsync(() => !_agent.Watches.IsEmpty, ["--results", results, .. options]);
+
+            Assert.Contains($"all results were saved. To save the rest: swarm data get first {results}", stderr);
+        }
+    }
+
     [Theory]
     [InlineData(false, ErrorCode.None, "Campaign sent may have been accepted")]
     [InlineData(true, ErrorCode.None, "Canceled campaign sent.")]
@@ -100,7 +114,7 @@ public sealed class InterruptTests : IAsyncLifetime
         Assert.Contains(expected, swarm.Error);
     }
 
-    private async Task<string> InterruptAsync(Func<bool> shouldInterrupt)
+    private async Task<string> InterruptAsync(Func<bool> shouldInterrupt, string[]? options = null)
     {
         string program = Path.Combine(_agent.Folder.FullName, "dotnet");
         string campaign = Path.Combine(_agent.Folder.FullName, "campaign.cs");
@@ -110,7 +124,8 @@ public sealed class InterruptTests : IAsyncLifetime
         using CancellationTokenSource interrupt = new(TimeSpan.FromSeconds(30));
         CliRunner swarm = new(("DOTNET_HOST_PATH", program)) { Interrupt = interrupt.Token };
 
-        Task<int> running = swarm.RunAsync("campaign", "run", campaign, "--cancel-on-exit", "-a", _agent.Socket);
+        Task<int> running =
+            swarm.RunAsync(["campaign", "run", campaign, .. options ?? ["--cancel-on-exit"], "-a", _agent.Socket]);
         using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(10));
         while (!shouldInterrupt() && !running.IsCompleted)
         {

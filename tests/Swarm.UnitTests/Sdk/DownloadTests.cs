@@ -83,8 +83,25 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_corrupt_file_in_a_batch_leaves_nothing_and_those_before_it_are_saved()
+    public async Task Small_files_take_one_call_for_each_batch()
     {
+        _agent.HasBatches = true;
+        string[] names = [.. Enumerable.Range(0, 600).Select(i => $"d/{i}")];
+        Array.ForEach(names, name => Keep(name));
+        using SwarmClient client = _agent.Connect();
+
+        IReadOnlyList<string> saved = await client.Find("c/all").SaveAsAsync(Target);
+
+        Assert.Equal(names, saved.Select(File.ReadAllText));
+        Assert.Equal(["FetchBatch", "FetchBatch"], _agent.Calls.Where(call => call is "Fetch" or "FetchBatch"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_corrupt_file_in_a_batch_leaves_nothing_and_those_before_it_are_saved(bool hasBatches)
+    {
+        _agent.HasBatches = hasBatches;
         string[] names = [.. Enumerable.Range(100, 70).Select(i => $"{i}")];
         Array.ForEach(names, name => Keep(name));
         Keep("bad");

@@ -107,6 +107,9 @@ public sealed class FakeControl : IAsyncDisposable
     /// </summary>
     public Dictionary<string, ActivityReply> Activities { get; } = [];
 
+    /// <summary>Whether it has <c>FetchBatch</c>, which older agents lack.</summary>
+    public bool HasBatches { get; set; }
+
     /// <summary>What <c>FindMissingResults</c> answers.</summary>
     public MissingResultsReply Missing { get; } = new();
 
@@ -359,6 +362,19 @@ public sealed class FakeControl : IAsyncDisposable
         public override Task Fetch(
             FetchRequest request, IServerStreamWriter<FetchChunk> responseStream, ServerCallContext context) =>
             WriteAllAsync(fake.FetchAsync(request), responseStream);
+
+        public override Task<FetchBatchReply> FetchBatch(FetchBatchRequest request, ServerCallContext context) =>
+            !fake.HasBatches ? base.FetchBatch(request, context) : fake.Answer(() => new FetchBatchReply
+            {
+                Files =
+                {
+                    request.Digests.Select(digest => new FetchChunk
+                    {
+                        File = new() { Digest = digest },
+                        Content = ByteString.CopyFrom(fake.Blobs[ModelCodec.Decode(digest)]),
+                    }),
+                },
+            });
 
         public override Task<LocateReply> Locate(LocateRequest request, ServerCallContext context) =>
             fake.Answer(() =>

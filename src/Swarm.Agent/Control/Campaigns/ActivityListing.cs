@@ -47,9 +47,23 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
 
         V1.ListActivitiesReply reply = new() { CampaignId = campaign.Graph.Id.Text };
         bool mayReadMessages = CampaignAccess.Has(caller, campaign);
+        if (request.Indexes.Count > 0)
+        {
+            Array.ForEach(Named(campaign.Graph, request), AddIfMatching);
+            return reply;
+        }
+
         int count = campaign.Graph.Activities.Count;
-        int index = Math.Clamp(request.FromIndex, 0, count);
-        for (int end = Math.Min(count, index + MaxExamined); index < end && reply.Activities.Count < PageSize; index++)
+        int next = Math.Clamp(request.FromIndex, 0, count);
+        for (int end = Math.Min(count, next + MaxExamined); next < end && reply.Activities.Count < PageSize; next++)
+        {
+            AddIfMatching(next);
+        }
+
+        reply.NextIndex = next < count ? next : 0;
+        return reply;
+
+        void AddIfMatching(int index)
         {
             ActivitySnapshot activity = campaign.Activity(index);
             if ((states.Count == 0 || states.Contains(activity.State))
@@ -77,9 +91,16 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
                 reply.Activities.Add(summary);
             }
         }
+    }
 
-        reply.NextIndex = index < count ? index : 0;
-        return reply;
+    private static int[] Named(CampaignGraph graph, V1.ListActivitiesRequest request)
+    {
+        int[] named = [.. request.Indexes.Take(PageSize).Where(index => index >= 0 && index < graph.Activities.Count)];
+        IEnumerable<int> sources = named
+            .Where(index => request.Outputs == V1.ListActivitiesRequest.Types.Outputs.Final
+                && graph.Activities[index].Expansion is not null)
+            .SelectMany(index => graph.Parents(index).ToArray());
+        return [.. named.Union(sources.Take(PageSize)).Order()];
     }
 
     /// <summary>Whether some of its outputs are saved, or are read by no other activity.</summary>

@@ -114,6 +114,37 @@ internal sealed class DataRequestHandler(
         }
     }
 
+    // Reads synchronously: for files this small, switching threads costs more than the read.
+    internal V1.FetchBatchReply FetchBatch(
+        V1.FetchBatchRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        V1.FetchBatchReply reply = new();
+        long freeBytes = WireProtocol.MaxBatchBytes;
+        foreach (Digest digest in request.Digests.Take(WireProtocol.MaxBatchFiles).Select(ModelCodec.Decode)
+            .Where(digest => fabric.Grants.Allows(caller, digest)))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            using ServedStream? content = fabric.OpenBlob(digest, 0, verifies: true);
+            long sizeBytes = request.WithoutContent ? 0 : content?.Length ?? 0;
+            if (content is null || sizeBytes > freeBytes)
+            {
+                continue;
+            }
+
+            byte[] bytes = new byte[sizeBytes];
+            content.ReadExactly(bytes);
+            freeBytes -= sizeBytes;
+            reply.Files.Add(new V1.FetchChunk
+            {
+                File = new() { Digest = ModelCodec.Encode(digest), SizeBytes = (ulong)content.Length },
+                Content = UnsafeByteOperations.UnsafeWrap(bytes),
+                ModeMask = content.ModeMask,
+            });
+        }
+
+        return reply;
+    }
+
     internal async Task<V1.LocateReply> LocateAsync(
         V1.LocateRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
