@@ -1,27 +1,28 @@
 using System.Reflection;
-using Xunit.Abstractions;
+using Xunit;
 using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: TestFramework(typeof(Swarm.Tests.OverlappingFramework))]
 
 namespace Swarm.Tests;
 
 /// <summary>Makes xUnit use <see cref="OverlappingRunner"/>.</summary>
-public sealed class OverlappingFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+public sealed class OverlappingFramework : XunitTestFramework
 {
-    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
-        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
-    private sealed class Executor(AssemblyName name, ISourceInformationProvider sources, IMessageSink diagnostics)
-        : XunitTestFrameworkExecutor(name, sources, diagnostics)
+    private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
-        protected override void RunTestCases(
-            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink,
-            ITestFrameworkExecutionOptions executionOptions)
+        public override async ValueTask RunTestCases(
+            IReadOnlyCollection<IXunitTestCase> testCases, IMessageSink executionMessageSink,
+            ITestFrameworkExecutionOptions executionOptions, CancellationToken cancellationToken)
         {
-            using OverlappingRunner runner =
-                new(TestAssembly, testCases, DiagnosticMessageSink, executionMessageSink, executionOptions);
-#pragma warning disable VSTHRD002 // xUnit takes no task here, and its caller only waits for the end.
-            runner.RunAsync().GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
+            // The runner's gate takes the place of xUnit's own limit.
+            OverlappingRunner runner = new(executionOptions.MaxParallelThreadsOrDefault());
+            executionOptions.SetMaxParallelThreads(-1);
+            await runner.Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
         }
     }
 }

@@ -1,13 +1,11 @@
 using System.Collections.Concurrent;
-using Xunit.Abstractions;
-using Xunit.Sdk;
+using Xunit.v3;
 
 namespace Swarm.Tests;
 
 /// <summary>Runs the classes of an assembly through a <see cref="ClassGate"/>.</summary>
-internal sealed class OverlappingRunner(
-    ITestAssembly assembly, IEnumerable<IXunitTestCase> tests, IMessageSink diagnostics, IMessageSink messages,
-    ITestFrameworkExecutionOptions options) : XunitTestAssemblyRunner(assembly, tests, diagnostics, messages, options)
+/// <param name="maxClasses">The limit on an idle machine; negative for none.</param>
+internal sealed class OverlappingRunner(int maxClasses) : XunitTestAssemblyRunner
 {
     private const double TicksPerSecond = 100;
     private const int SlowTestLength = 10;
@@ -17,20 +15,19 @@ internal sealed class OverlappingRunner(
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(4);
     private static readonly ConcurrentStack<IAsyncDisposable> s_shared = [];
 
-    private readonly ClassGate _gate =
-        new(options.MaxParallelThreadsOrDefault() is > 0 and int limit ? limit : int.MaxValue);
+    private readonly ClassGate _gate = new(maxClasses > 0 ? maxClasses : int.MaxValue);
 
     /// <summary>Takes over a server that several classes use.</summary>
     internal static void DisposeAfterRun(IAsyncDisposable server) => s_shared.Push(server);
 
-    protected override async Task<RunSummary> RunTestCollectionsAsync(
-        IMessageBus messageBus, CancellationTokenSource cancellationTokenSource)
+    protected override async ValueTask<RunSummary> RunTestCollections(
+        XunitTestAssemblyRunnerContext ctxt, Exception? exception)
     {
         PeriodicTimer timer = new(s_interval);
         Task observing = ObserveAsync(timer);
         try
         {
-            return await base.RunTestCollectionsAsync(messageBus, cancellationTokenSource);
+            return await base.RunTestCollections(ctxt, exception);
         }
         finally
         {
@@ -39,14 +36,14 @@ internal sealed class OverlappingRunner(
         }
     }
 
-    protected override async Task<RunSummary> RunTestCollectionAsync(
-        IMessageBus messageBus, ITestCollection testCollection, IEnumerable<IXunitTestCase> testCases,
-        CancellationTokenSource cancellationTokenSource)
+    protected override async ValueTask<RunSummary> RunTestCollection(
+        XunitTestAssemblyRunnerContext ctxt, IXunitTestCollection testCollection,
+        IReadOnlyCollection<IXunitTestCase> testCases)
     {
         await _gate.EnterAsync(testCases.Sum(LengthOf) + (testCases.All(IsSlow) ? SlowClassLength : 0));
         try
         {
-            return await base.RunTestCollectionAsync(messageBus, testCollection, testCases, cancellationTokenSource);
+            return await base.RunTestCollection(ctxt, testCollection, testCases);
         }
         finally
         {
@@ -54,14 +51,15 @@ internal sealed class OverlappingRunner(
         }
     }
 
-    protected override async Task BeforeTestAssemblyFinishedAsync()
+    protected override async ValueTask<bool> OnTestAssemblyFinished(
+        XunitTestAssemblyRunnerContext ctxt, RunSummary summary)
     {
         while (s_shared.TryPop(out IAsyncDisposable? server))
         {
-            await Aggregator.RunAsync(() => server.DisposeAsync().AsTask());
+            await ctxt.Aggregator.RunAsync(server.DisposeAsync);
         }
 
-        await base.BeforeTestAssemblyFinishedAsync();
+        return await base.OnTestAssemblyFinished(ctxt, summary);
     }
 
     private static bool IsSlow(IXunitTestCase test) => test.Traits.GetValueOrDefault("Tier")?.Contains("Full") == true;

@@ -9,7 +9,7 @@ public class SlurmFixture : IAsyncLifetime
 
     private protected virtual bool IsManaged => false;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         string[] tools = [.. SlurmCluster.Tools, .. IsManaged ? SlurmAccounting.Tools : []];
         if (RequiresToolAttribute.GetSkipReason(tools) is null && (!IsManaged || Environment.IsPrivilegedProcess))
@@ -18,7 +18,7 @@ public class SlurmFixture : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (Cluster is not null)
         {

@@ -25,7 +25,7 @@ public sealed class DashboardFixture : IAsyncLifetime
     /// <summary>The id of a campaign with results, a failure, and markup in its names, logs and files.</summary>
     internal string Campaign { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (RequiresToolAttribute.GetSkipReason("nats-server", "chromium") is not null)
         {
@@ -54,7 +54,7 @@ public sealed class DashboardFixture : IAsyncLifetime
         await Swarm.WaitForEndAsync(Campaign, "solo");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         // A start that failed has set only some of them.
         foreach (IAsyncDisposable? part in new IAsyncDisposable?[] { Browser, Dashboard, Swarm })

@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Execution.Context;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Swarm.Agent.Platform;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

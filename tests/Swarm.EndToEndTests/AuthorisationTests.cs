@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -32,9 +31,9 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
     private TestHome Home => _swarm.Home;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 

@@ -18,7 +18,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 
     private readonly TestHome _home = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {
@@ -26,7 +26,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         await _home.DisposeAsync();
     }
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [Fact]
     public async Task Malformed_yaml_is_named_with_its_line()

@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json;
 using Swarm.Protocol.V1;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -27,9 +26,9 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
     private string Backup => Home.File("log.tar");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 

@@ -37,9 +37,9 @@ public sealed class CustomPolicyTests : IAsyncLifetime, IAsyncDisposable
 
     private readonly TestHome _home = new();
 
-    public Task InitializeAsync() => File.WriteAllTextAsync(_home.File("my policy.cs"), Policy);
+    public async ValueTask InitializeAsync() => await File.WriteAllTextAsync(_home.File("my policy.cs"), Policy);
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
 

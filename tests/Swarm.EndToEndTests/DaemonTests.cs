@@ -12,11 +12,11 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
 
     private readonly TestHome _home = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
     public async Task A_joiner_waits_for_an_unreachable_broker_and_does_not_report_a_host_error()

@@ -15,9 +15,9 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
 
     private TempFolder Folder { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Home.DisposeAsync();
         Folder.Dispose();

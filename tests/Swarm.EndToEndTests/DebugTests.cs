@@ -35,9 +35,9 @@ public sealed class DebugTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server", "tmux")]
     public async Task An_attempt_runs_again_from_private_copies()

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -17,7 +16,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
 
     private string TemporaryFolder => _home.File("tmp");
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(TemporaryFolder);
         return CheckoutBuild.BuildDemoAsync();
@@ -25,7 +24,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
     [Trait("Run", "CI")]

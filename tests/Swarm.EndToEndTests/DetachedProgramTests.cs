@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Swarm.EndToEndTests.Colleagues;
 using Swarm.Sdk;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -135,7 +134,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         TestHome home = swarm.Home;
         Directory.CreateDirectory(home.File("package/lib/net11.0"));
         Directory.CreateDirectory(home.File("feed"));
-        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.assert.dll"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.v3.assert.dll"));
         home.File("package/checks.nuspec", """
             <package><metadata>
               <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>

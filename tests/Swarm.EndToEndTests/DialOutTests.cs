@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -21,9 +20,9 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
 
     private static string[] Within => ["ip", "netns", "exec", s_namespace];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

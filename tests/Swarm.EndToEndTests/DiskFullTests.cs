@@ -1,5 +1,4 @@
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -67,11 +66,11 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(small, "a")).State);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("User", "Root")]
     public async Task Fault_7_a_full_log_refuses_submissions_and_recovers_when_space_is_freed()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 64, swarm.Home.Folder);
         await swarm.AddAsync("a", "--state", Path.Combine(disk.Path, "a"));

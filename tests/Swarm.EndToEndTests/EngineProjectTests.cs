@@ -1,5 +1,4 @@
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -14,7 +13,7 @@ public sealed class ExpiryTests(ITestOutputHelper output) : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await using ChildProgram compiler = ChildProgram.Start(
             ["gcc", "-shared", "-fPIC", "-o", Home.File("clock.so"), $"{SwarmBinary.Repository}/tests/shifted-clock.c"],
@@ -26,7 +25,7 @@ public sealed class ExpiryTests(ITestOutputHelper output) : IAsyncLifetime
             UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (string log in Directory.GetFiles(Home.Folder, "agent.log", SearchOption.AllDirectories))
         {

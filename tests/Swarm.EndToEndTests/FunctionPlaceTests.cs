@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;

@@ -1,6 +1,5 @@
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;

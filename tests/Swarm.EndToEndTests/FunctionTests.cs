@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
@@ -448,7 +447,7 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
             """, "--local", "--results", "out");
 
         Assert.Equal(1, result.ExitCode);
-        Assert.All(["1 failed", "'xunit.core,"], text => Assert.Contains(text, result.Output));
+        Assert.All(["1 failed", "'xunit.v3.core,"], text => Assert.Contains(text, result.Output));
         Assert.Equal("9\n", File.ReadAllText(home.File("out/a/result.json")));
     }
 
@@ -458,9 +457,9 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
         await using TestHome home = new();
         Directory.CreateDirectory(home.File("package/lib/net11.0"));
         Directory.CreateDirectory(home.File("feed"));
-        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.assert.dll"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net11.0/xunit.v3.assert.dll"));
         File.Copy(
-            typeof(ITestOutputHelper).Assembly.Location, home.File("package/lib/net11.0/xunit.abstractions.dll"));
+            typeof(Xunit.Sdk.ITest).Assembly.Location, home.File("package/lib/net11.0/xunit.v3.common.dll"));
         home.File("package/checks.nuspec", """
             <package><metadata>
               <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>
@@ -485,7 +484,7 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
             var c = new Swarm.Sdk.Campaign("libraries");
             var list = c.Step("list").Call(Lib.Only, 4);
             var item = c.Step("item").Call((Func<int[], int>)Xunit.Assert.Single<int>, list);
-            var named = c.Step("named").Call(() => Lib.Load("xunit.abstractions"));
+            var named = c.Step("named").Call(() => Lib.Load("xunit.v3.common"));
             var broken = c.Step("broken").Call(Lib.Only, 0);
             await c.DispatchAsync();
             Console.WriteLine($"= {await item} {await named}");
@@ -493,6 +492,6 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
             """, "--local");
 
         Assert.Contains("System.DivideByZeroException in lib.cs:1: ", result.Error + result.Output);
-        Assert.Equal(["= 25 xunit.abstractions"], LinesOf(result));
+        Assert.Equal(["= 25 xunit.v3.common"], LinesOf(result));
     }
 }

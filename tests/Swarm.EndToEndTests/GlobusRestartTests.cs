@@ -1,6 +1,5 @@
 using Swarm.IntegrationTests.Movers;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

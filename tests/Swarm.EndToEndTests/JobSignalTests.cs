@@ -1,7 +1,6 @@
 using Swarm.Agent.Configuration;
 using Swarm.IntegrationTests.Execution;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -57,10 +56,10 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
 
     private SlurmCluster? Cluster { get; set; }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     // The agent goes first, or it would replace the canceled jobs.
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _swarm.DisposeAsync();
         await (Cluster?.DisposeAsync() ?? default);

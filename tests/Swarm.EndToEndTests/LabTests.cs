@@ -12,7 +12,7 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
 
     private readonly TestHome _home = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         string sites = _home.File(
             "sites.csv",
@@ -25,7 +25,7 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
     public async Task Agents_measure_the_matrix_remove_a_silenced_member_and_leave_nothing_behind()

@@ -17,14 +17,14 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     private string State => Assert.Single(Directory.GetDirectories(Home.StateOf("_local")));
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         // Probing for the tools of the other plugins is most of the CPU time of a start.
         _variables.AddRange([new("SWARM_PLUGINS", "noop"), new("XDG_CONFIG_HOME", Home.File("config"))]);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]

@@ -1,7 +1,6 @@
 using Swarm.EndToEndTests.Support;
 using Swarm.Model;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

@@ -1,7 +1,6 @@
 using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

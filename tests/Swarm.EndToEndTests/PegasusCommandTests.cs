@@ -16,7 +16,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         (await Home.RunAsync("pegasus", "setup", "the commands")).AssertSuccess();
         _variables["PATH"] = $"{Home.File("the commands/bin")}:{Environment.GetEnvironmentVariable("PATH")}";
@@ -24,7 +24,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
         _variables["XDG_CONFIG_HOME"] = Home.File("config");
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server", Python)]
     [Trait("Tier", "Full")]

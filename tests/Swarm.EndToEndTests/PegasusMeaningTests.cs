@@ -40,16 +40,16 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Home.File("in", "data\n");
         Home.File("rc.txt", "in in site=local");
         Home.File("setup.sh", "set -eu; echo loading; cd /; export TOOL=v2");
         _variables["HOME"] = Home.Folder;
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]

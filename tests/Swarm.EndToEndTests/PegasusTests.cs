@@ -2,7 +2,6 @@ using System.Net;
 using Swarm.EndToEndTests.Support;
 using Swarm.Model;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

@@ -1,5 +1,4 @@
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -11,11 +10,11 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     [Trait("User", "Root")]
     public async Task Fault_7_acknowledged_work_survives_a_power_cut_and_the_campaigns_complete()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200, swarm.Home.Folder);
         string[] place = ["--state", Path.Combine(disk.Path, "a")];

@@ -1,6 +1,5 @@
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -19,7 +18,7 @@ public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
 
     private string ProxyUrl => $"http://{_hosts.Address("proxy")}:3128";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _hosts = await NamespaceHosts.CreateAsync(["outside", "proxy", "inside"], seed: 1);
         _hosts.Set("inside", "outside", LinkQuality.Cut);
@@ -37,7 +36,7 @@ public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
             "--set", "workers.groups.0.name=all", "--set", "workers.groups.0.keptData=true");
     }
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Swarm.Sdk;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

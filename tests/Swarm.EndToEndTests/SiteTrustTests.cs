@@ -1,6 +1,5 @@
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
@@ -14,13 +13,13 @@ public sealed class SiteTrustTests(TestPrograms programs, ITestOutputHelper outp
     private readonly TestSwarm _lab = TestSwarm.Empty(programs, output);
     private readonly TestSwarm _hpc = TestSwarm.Empty(programs, output);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_lab.FoundSiteAsync("scope"), _hpc.FoundSiteAsync("node"));
         await _lab.LinkAsync(_hpc, "hpc");
     }
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

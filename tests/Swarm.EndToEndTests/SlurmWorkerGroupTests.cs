@@ -1,5 +1,4 @@
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
@@ -19,9 +18,9 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
 
     private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _swarm.DisposeAsync();
         await slurm.Cluster.RunAsync("scancel", "--me");

@@ -1,6 +1,5 @@
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 

@@ -22,7 +22,7 @@ public sealed class TestScriptTests : IAsyncLifetime
 
     private IEnumerable<string> Ran => File.ReadAllLines(Home.File("ran")).Order(StringComparer.Ordinal);
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Home.Script("bin/dotnet", Dotnet);
         Home.Script("scripts/install.sh", "echo $1 >installed");
@@ -32,10 +32,10 @@ public sealed class TestScriptTests : IAsyncLifetime
             File.Copy(Path.Combine(SwarmBinary.Repository, file), Home.File(file));
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [Theory]
     [InlineData("core", "test-default", "&Tier!=Full")]

@@ -19,7 +19,7 @@ public sealed class TestPrograms : IAsyncLifetime
 
     internal IReadOnlyList<string> Shape => ["dotnet", "exec", Path.Combine(_folder, "shape.dll")];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         // It runs with the libraries of the command under test, which are precompiled where that is published.
         foreach (string built in Directory.GetFiles(SwarmBinary.Built("Swarm.TestCampaign")))
@@ -29,12 +29,12 @@ public sealed class TestPrograms : IAsyncLifetime
             File.Copy(File.Exists(shipped) ? shipped : built, Path.Combine(_folder, name));
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

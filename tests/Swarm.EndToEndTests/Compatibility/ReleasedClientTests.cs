@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests.Compatibility;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Compatibility.CommonFixtureChecks;
 using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 

@@ -17,7 +17,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Home.Script("bin/nats-server", "exit 1");
         Home.Script("bin/apt-get", "");
@@ -29,10 +29,10 @@ public sealed class BrokerInstallTests : IAsyncLifetime
             File.Copy(Path.Combine(SwarmBinary.Repository, file), Home.File(file));
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("curl", RequiresToolAttribute.ReplicatingNats)]
     public async Task An_agent_runs_the_downloaded_release()

@@ -21,7 +21,7 @@ public sealed class NativeInstallTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Home.Script("bin/dotnet", Dotnet);
         Home.Script("bin/clang", "[ \"$BROKEN\" != linker ]");
@@ -36,10 +36,10 @@ public sealed class NativeInstallTests : IAsyncLifetime
             File.Copy(Path.Combine(SwarmBinary.Repository, file), Home.File(file));
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [Theory]
     [InlineData("WORKER_SYSROOT=/usr", "native for /usr", @"minutes\.\s*$")]

@@ -22,9 +22,9 @@ public sealed class PackageServiceTests : IAsyncLifetime
 
     private TestHome Home { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("apt-get", "unshare")]
     public Task A_new_service_stays_off_and_an_upgraded_one_is_left_alone() => AssertUpgradeAsync("systemd");

@@ -20,7 +20,7 @@ public sealed class Packages : IAsyncLifetime
     /// <summary>The self-contained tarball.</summary>
     internal string Tarball => Directory.GetFiles($"{_folder}/tarball").Single();
 
-    public Task InitializeAsync() => CheckoutBuild.BuildPackagesAsync();
+    public async ValueTask InitializeAsync() => await CheckoutBuild.BuildPackagesAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

@@ -51,7 +51,7 @@ public sealed class SourceBuild : IAsyncLifetime
         new("DOTNET_TC_CallCounting", "0"),
     ];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // A repository of its own has the working tree as it is now, and needs neither the checkout's nor an identity.
         string origin = Home.File("origin.git");
@@ -76,7 +76,7 @@ public sealed class SourceBuild : IAsyncLifetime
         Directory.Delete(origin, recursive: true);
     }
 
-    public async Task DisposeAsync() => await Home.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
     /// <summary>A command that cannot see the checkout in which Swarm was built.</summary>
     internal static string[] WithoutSources(params string[] command) => Directory.Exists(GetCheckout())

@@ -3,7 +3,6 @@ using Swarm.EndToEndTests.Colleagues;
 using Swarm.EndToEndTests.Support;
 using Swarm.Sdk;
 using Xunit;
-using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Steering.Programs;
 
 namespace Swarm.EndToEndTests.Steering;

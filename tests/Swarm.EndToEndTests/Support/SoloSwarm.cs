@@ -1,5 +1,4 @@
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests.Support;
 
@@ -25,9 +24,9 @@ public sealed class SoloSwarm : IAsyncLifetime
     /// <summary>Writes the tail of the agent's log to the output of a test that has ended.</summary>
     internal void WriteLogs(ITestOutputHelper output) => _swarm?.WriteLogs(output);
 
-    public Task InitializeAsync() => _programs.InitializeAsync();
+    public async ValueTask InitializeAsync() => await _programs.InitializeAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_swarm?.DisposeAsync() ?? default);
         await _programs.DisposeAsync();

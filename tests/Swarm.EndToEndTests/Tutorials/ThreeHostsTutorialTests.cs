@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.EndToEndTests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests.Tutorials;
 

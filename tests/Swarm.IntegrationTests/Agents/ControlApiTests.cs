@@ -330,10 +330,10 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     {
         internal LiveSwarm? Swarm { get; private set; }
 
-        public async Task InitializeAsync() =>
+        public async ValueTask InitializeAsync() =>
             Swarm =
                 RequiresToolAttribute.GetSkipReason("nats-server") is null ? await LiveSwarm.StartAsync("alpha") : null;
 
-        public async Task DisposeAsync() => await (Swarm?.DisposeAsync() ?? ValueTask.CompletedTask);
+        public async ValueTask DisposeAsync() => await (Swarm?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 }

@@ -19,7 +19,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
     private LiveSwarm _swarm = null!;
     private SwarmClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _swarm = await LiveSwarm.StartAsync("alpha");
         _client = SwarmClient.Connect(_swarm["alpha"].Options.Socket);
@@ -27,7 +27,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _limit.Dispose();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _swarm.DisposeAsync();

@@ -7,7 +7,6 @@ using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.IntegrationTests.Agents;
 

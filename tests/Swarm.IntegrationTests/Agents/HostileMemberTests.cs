@@ -63,14 +63,13 @@ public sealed class HostileMemberTests
         Assert.Empty((await alpha.ShowAsync(what)).Outputs);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(30, 0)]
     [InlineData(2500, 2500)]
     [Trait("Tier", "Full")]
     public async Task An_unavailable_manifest_does_not_hide_other_outputs(int count, int next)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
-            RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skips.For(RequiresToolAttribute.GetSkipReason("nats-server"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph(

@@ -115,11 +115,10 @@ public sealed class UploadTests
         Assert.Contains("dispatch the campaign again", refused.Status.Detail, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_full_disk_refuses_an_upload_with_its_remedy()
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
-            RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skips.For(RequiresToolAttribute.GetSkipReason("nats-server"));
         string place = Directory.CreateTempSubdirectory("swarm-tiny-").FullName;
         using TinyDisk disk = TinyDisk.Mount(place, megabytes: 16);
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

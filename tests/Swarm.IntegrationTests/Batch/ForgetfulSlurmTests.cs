@@ -26,9 +26,9 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     private readonly TempFolder _tools = new();
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _tools.Dispose();
 

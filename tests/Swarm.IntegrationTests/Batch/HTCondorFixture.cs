@@ -7,7 +7,7 @@ public sealed class HTCondorFixture : IAsyncLifetime
 {
     internal HTCondorPool? Pool { get; private set; }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (RequiresToolAttribute.GetSkipReason("condor_master", "condor_submit") is null)
         {
@@ -15,5 +15,5 @@ public sealed class HTCondorFixture : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync() => await (Pool?.DisposeAsync() ?? ValueTask.CompletedTask);
+    public async ValueTask DisposeAsync() => await (Pool?.DisposeAsync() ?? ValueTask.CompletedTask);
 }

@@ -18,7 +18,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
 
     private HTCondorPool Pool => fixture.Pool!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _net.Variables["CONDOR_CONFIG"] = Pool.Configuration;
         _net.Variables["PATH"] = Pool.SearchPath;
@@ -26,10 +26,10 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
         // Every path in a submit description has characters that HTCondor would interpret.
         string root = _folder.Below("it's \"a\" $(Cluster) $ENV(HOME)");
         _site = _net.Add("alpha", fabric: new FabricOptions { Root = root });
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _folder.Dispose();
 

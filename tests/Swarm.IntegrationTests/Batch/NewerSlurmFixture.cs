@@ -9,7 +9,7 @@ public sealed class NewerSlurmFixture : IAsyncLifetime
 
     internal SlurmCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Environment.IsPrivilegedProcess && RequiresToolAttribute.GetSkipReason(Controller, "munged") is null)
         {
@@ -17,5 +17,5 @@ public sealed class NewerSlurmFixture : IAsyncLifetime
         }
     }
 
-    public Task DisposeAsync() => Cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public async ValueTask DisposeAsync() => await Cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 }

@@ -14,15 +14,15 @@ public sealed class NewerSlurmTests(NewerSlurmFixture slurm) : IClassFixture<New
 
     private SlurmCluster Cluster => slurm.Cluster;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _net.Variables["SLURM_CONF"] = Cluster.Configuration;
         _net.Variables["PATH"] = Cluster.SearchPath;
         _site = _net.Add("alpha");
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool(NewerSlurmFixture.Controller, "munged", AsRoot = true)]
     public async Task The_output_of_a_job_is_kept()

@@ -16,7 +16,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     private readonly TempFolder _tools = new();
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         foreach ((string name, string script) in ScriptedBatch.Commands)
         {
@@ -24,10 +24,10 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         }
 
         _net.Variables["PATH"] = $"{_tools.Below("")}:{Environment.GetEnvironmentVariable("PATH")}";
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _tools.Dispose();
 

@@ -13,13 +13,13 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
 {
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _net.Variables["SLURM_CONF"] = slurm.Cluster?.Configuration ?? "";
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
     public async Task Each_element_is_in_a_sandbox_of_its_own()

@@ -11,14 +11,14 @@ public abstract class SlurmTestBase(SlurmFixture slurm) : IAsyncLifetime
 
     private protected SlurmCluster Cluster => slurm.Cluster;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _net.Variables["SLURM_CONF"] = slurm.Cluster?.Configuration ?? "";
         _site = _net.Add("alpha");
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     /// <summary>
     /// An attempt ends when its job's marker files appear, and the cluster lists the job a little longer.

@@ -22,7 +22,7 @@ public sealed class DiskFullTests
     // On a starved host, the three probes that find a hung server take 66 s.
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    [SkippableFact]
+    [Fact]
     public async Task The_log_refuses_entries_on_a_nearly_full_disk_and_resumes_when_space_is_freed()
     {
         await using LoopDisk disk = await NewDiskAsync();
@@ -48,7 +48,7 @@ public sealed class DiskFullTests
         Assert.Equal(0, broker.Restarts);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_agent_that_does_not_run_the_broker_gets_the_same_refusal_and_recovers()
     {
         await using LoopDisk disk = await NewDiskAsync();
@@ -74,10 +74,10 @@ public sealed class DiskFullTests
         Assert.IsType<AppendOutcome.Stored>(again);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_server_at_its_store_limit_refuses_all_agents()
     {
-        Skip.If(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
+        Assert.SkipWhen(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync(new BrokerOptions { MaxStoreBytes = 2 << 20 });
         BrokerAccess access = await broker.StartAsync(None);
@@ -96,7 +96,7 @@ public sealed class DiskFullTests
         AssertFull(await AppendAsync(owner, 1_000));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_server_that_hangs_on_a_full_disk_is_restarted_without_loss()
     {
         await using LoopDisk disk = await NewDiskAsync();
@@ -124,7 +124,7 @@ public sealed class DiskFullTests
 
     private static async Task<LoopDisk> NewDiskAsync()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         return await LoopDisk.CreateAsync(sizeMiB: 64);
     }
 

@@ -24,10 +24,10 @@ public sealed class PowerCutTests
     private const int Cuts = 3;
     private static readonly CancellationToken None = CancellationToken.None;
 
-    [SkippableFact]
+    [Fact]
     public async Task No_acknowledged_entry_is_lost()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         List<ulong> acknowledged = [];
@@ -46,11 +46,11 @@ public sealed class PowerCutTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Nothing_is_lost_while_the_limits_of_its_streams_change()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
-        Skip.If(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
+        Skips.For(LoopDiskRequirements.GetSkipReason());
+        Assert.SkipWhen(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         HashSet<ulong> before = [];
@@ -66,17 +66,17 @@ public sealed class PowerCutTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_harness_detects_loss_without_the_synchronous_attribute()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         await using (BrokerProcess probe = await state.BrokerAsync())
         {
             BrokerAccess access = await probe.StartAsync(None);
             await probe.StopAsync(evenIfUsed: true, None);
-            Skip.IfNot(
+            Assert.SkipUnless(
                 access.Durability.Text.Contains("attribute", StringComparison.Ordinal),
                 "this nats-server syncs by itself, and without it there is nothing to take away");
         }
@@ -89,10 +89,10 @@ public sealed class PowerCutTests
     }
 
     // A sandbox started by another test holds a copy of all mounts while it runs.
-    [SkippableFact]
+    [Fact]
     public async Task The_harness_remounts_a_disk_that_a_sandbox_still_holds()
     {
-        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
+        Skips.For(LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 16);
         string file = Path.Combine(disk.Path, "kept");
         await File.WriteAllTextAsync(file, "synced");

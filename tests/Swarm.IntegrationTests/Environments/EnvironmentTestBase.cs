@@ -25,9 +25,9 @@ public abstract class EnvironmentTestBase : IAsyncLifetime
 
     private protected TestNet Net { get; } = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Net.DisposeAsync();
         Folder.Dispose();

@@ -22,7 +22,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
 
     public abstract Task InitializeAsync();
 
-    public virtual Task DisposeAsync() => Task.CompletedTask;
+    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     public void Dispose()
     {
@@ -30,7 +30,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_empty_log_is_caught_up_at_once()
     {
         IEventLog pool = await OpenLogAsync(Alice);
@@ -38,7 +38,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.IsType<AgentInput.CaughtUp>((await TakeAsync(pool, 0, 1)).Single());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Entries_are_read_in_order_with_their_author_and_time()
     {
         IEventLog alice = await OpenLogAsync(Alice);
@@ -62,7 +62,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.True(first.BrokerMicros <= second.BrokerMicros);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Reading_starts_after_a_sequence_and_follows_later_appends()
     {
         IEventLog pool = await OpenLogAsync(Alice);
@@ -91,7 +91,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.Equal(6UL, TestEntries.NumberOf(read[3]));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task CaughtUp_is_reported_once()
     {
         IEventLog pool = await OpenLogAsync(Alice);
@@ -114,7 +114,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.Single(read.OfType<AgentInput.CaughtUp>());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Concurrent_appends_are_all_stored_once()
     {
         IEventLog pool = await OpenLogAsync(Alice);
@@ -131,7 +131,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
             read.OfType<AgentInput.LogEntryRead>().Select(TestEntries.NumberOf).Order());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(3)]
     [InlineData(4_000)]
     public async Task A_campaign_small_or_large_is_read_as_it_was_submitted(int activities)
@@ -156,7 +156,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.IsType<AgentInput.CaughtUp>(read[2]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_entry_or_a_campaign_is_stored_once_for_each_message_id()
     {
         IEventLog pool = await OpenLogAsync(Alice);
@@ -173,7 +173,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.Equal([0UL, 1, 0, 1, 2, 3], sequences.Select(sequence => sequence - sequences[0]));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_blob_is_stored_under_its_digest_idempotently()
     {
         IEventLog alice = await OpenLogAsync(Alice);
@@ -192,7 +192,7 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.Equal(content, read.ToArray());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_missing_blob_is_null_and_a_mismatched_one_is_refused()
     {
         IEventLog pool = await OpenLogAsync(Alice);

@@ -27,9 +27,9 @@ public abstract class ExternalBrokerTestBase : IAsyncLifetime, IDisposable
 
     private protected RecordedLog Logged { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         while (_opened.TryPop(out IAsyncDisposable? one))
         {

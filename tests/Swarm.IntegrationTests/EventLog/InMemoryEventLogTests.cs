@@ -8,7 +8,7 @@ public sealed class InMemoryEventLogTests : EventLogContract
 {
     private readonly InMemoryLog _log = new();
 
-    public override Task InitializeAsync() => Task.CompletedTask;
+    public override ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     internal override Task<IEventLog> OpenLogAsync(AgentId agent) =>
         Task.FromResult<IEventLog>(new InMemoryEventLog(_log, agent));

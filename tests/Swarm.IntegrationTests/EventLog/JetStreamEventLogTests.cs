@@ -34,16 +34,15 @@ public sealed class JetStreamEventLogTests : EventLogContract
     private StateFolder? _state;
     private BrokerProcess? _broker;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
-            RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skips.For(RequiresToolAttribute.GetSkipReason("nats-server"));
         _state = new StateFolder(owner: Alice.Text);
         _broker = await _state.BrokerAsync();
         await _broker.StartAsync(Ct);
     }
 
-    public override async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         foreach (JetStreamEventLog pool in _pools)
         {
@@ -62,7 +61,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
     internal override async Task<IEventLog> OpenLogAsync(AgentId agent) =>
         await OpenAsync(agent, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(30) });
 
-    [SkippableFact]
+    [Fact]
     public async Task Killing_the_broker_under_load_loses_nothing_acknowledged_and_the_reader_sees_each_entry_once()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(2) });
@@ -93,7 +92,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.True(acknowledged.Count > 500, $"only {acknowledged.Count} were acknowledged");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task During_a_broker_outage_appends_are_unknown_reads_wait_and_it_is_logged_once()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -130,7 +129,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.NotEmpty(_log.Of(Stalled));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_frozen_broker_keeps_its_connection()
     {
         JetStreamEventLog pool = await OpenRemoteAsync(new PoolOptions { AppendLimit = TimeSpan.FromSeconds(6) });
@@ -152,7 +151,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_full_log_refuses_and_says_so()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20_000 });
@@ -168,7 +167,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.IsType<AppendOutcome.Refused>(await pool.SubmitAsync(TestEntries.Campaign("c", 3), Ct));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_oversize_entry_is_refused_and_the_log_stays_usable()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -180,7 +179,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.IsType<AppendOutcome.Stored>(await pool.AppendAsync(TestEntries.Numbered(1), Ct));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Malformed_entries_are_skipped_and_counted()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -198,7 +197,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(3, pool.Malformed);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_large_campaign_does_not_depend_on_the_blob_store()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -213,7 +212,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(campaign.Digest, Assert.IsType<LogEntry.CampaignSubmitted>(entry.Event).Body);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Content_that_another_agent_has_replaced_is_refused_and_can_be_put_again()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -233,7 +232,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(content.Length, again!.Length);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_blob_is_uploaded_although_forged_metadata_claims_that_it_exists()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -248,7 +247,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(content.Length, read!.Length);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_campaign_entry_whose_parts_do_not_precede_it_is_ignored()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -270,7 +269,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
             new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, [part], campaign.Owner));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_log_shorter_than_what_was_read_is_refused()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -281,7 +280,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Contains("lost entries", lost.Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Two_swarms_with_different_names_share_a_broker_and_see_nothing_of_each_other()
     {
         await using NatsServer external = await NatsServer.StartAsync();
@@ -303,7 +302,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Null(await two.OpenAsync(Digest.Of("one"u8), Ct));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_external_broker_refuses_a_swarm_of_another_authority_with_the_same_name()
     {
         await using NatsServer external = await NatsServer.StartAsync();
@@ -320,7 +319,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.DoesNotContain("swarm of", refused.Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task At_its_own_broker_a_swarm_may_get_another_authority()
     {
         JetStreamEventLog first = await AtOwnAsync("one");
@@ -336,7 +335,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         await Assert.ThrowsAsync<SwarmException>(() => other.StartAsync(true, Ct));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_restart_without_changes_does_not_update_the_streams()
     {
         await OpenAsync(Alice, new PoolOptions { MaxBytes = 10 << 20 });
@@ -348,7 +347,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(before, DefinitionTimes());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_founder_disables_purging_on_an_external_brokers_streams_and_keeps_their_data()
     {
         JetStreamEventLog before = await OpenAsync(Alice, new PoolOptions());
@@ -386,7 +385,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_broker_killed_during_a_stream_update_restores_the_stream()
     {
         JetStreamEventLog pool = await AtOwnAsync(mark: null, isOwn: false);
@@ -406,7 +405,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(1UL, TestEntries.NumberOf(read[0]));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Restarting_the_founder_with_other_limits_loses_no_entry()
     {
         JetStreamEventLog first = await OpenAsync(Alice, new PoolOptions { MaxBytes = 10 << 20 });
@@ -430,7 +429,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
             read.OfType<AgentInput.LogEntryRead>().Select(TestEntries.NumberOf));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Joining_fails_if_the_log_was_never_created()
     {
         JetStreamEventLog pool = await NewAsync(Bob, "s1", new PoolOptions());
@@ -441,7 +440,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(ErrorCode.BrokerUnavailable, refused.Code);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Measuring_the_brokers_clock_skew_leaves_no_consumer()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -461,7 +460,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(0, log.Info.State.ConsumerCount);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_external_brokers_clock_can_be_checked_before_the_agent_starts()
     {
         await using NatsServer server = await NatsServer.StartAsync("authorization { token: \"s3cret\" }");
@@ -487,7 +486,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.Equal(ErrorCode.BrokerUnavailable, unreachable.Code);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_password_in_the_broker_url_is_never_logged()
     {
         await using NatsServer server =
@@ -514,7 +513,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         Assert.True(messages.Count(line => line.Contains(server.Url, StringComparison.Ordinal)) >= 3);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_orphaned_brokers_clock_can_be_checked()
     {
         AgentOptions here = new() { Name = "alice", State = _state!.Path, Pool = new PoolOptions { Name = "s1" } };

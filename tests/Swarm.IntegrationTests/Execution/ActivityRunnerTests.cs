@@ -25,9 +25,9 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         _site = _net.Add("alpha");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task Outputs_are_published_before_the_result_is_reported()
@@ -532,7 +532,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         Assert.False(Directory.Exists(_site.Folders.Run(order.Activity, order.Attempt)));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_full_disk_fails_the_attempt_and_the_agent_goes_on()
     {
         using TinyDisk disk = TinyDisk.Mount(_site.WriteOutside("tiny/.keep", "")[..^6], megabytes: 4);
@@ -558,7 +558,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         await site.Succeed(Orders.Single(big));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_program_that_filled_the_disk_starts_again_only_when_there_is_more_room()
     {
         using TinyDisk disk = TinyDisk.Mount(_site.WriteOutside("tiny/.keep", "")[..^6], megabytes: 8);

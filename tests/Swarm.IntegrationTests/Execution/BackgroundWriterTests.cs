@@ -23,9 +23,9 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
 
     public BackgroundWriterTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData($"echo 1 > >({Late} | sort | cat > d/out)")]
@@ -180,14 +180,14 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         Assert.Equal((ProcessEnd.Exited, succeeds), (result.End, result.FailureMatch is null));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("exec > out; sleep 300 &", 1)]
     [InlineData("while sleep 0.05; do echo 2; done &", 1)]
     [InlineData("sleep 300 &", 0)]
     [InlineData("exec > out; sleep 300 & exit 3", 3)]
     public async Task In_an_enclosure_only_a_writer_that_does_not_end_fails_its_program(string line, int exitCode)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("bwrap") is not null, RequiresToolAttribute.GetSkipReason("bwrap"));
+        Skips.For(RequiresToolAttribute.GetSkipReason("bwrap"));
         using TempFolder folder = new();
 
         (int actual, string errors) = await RunEnclosedAsync(folder, line, minWaitSeconds: 1);

@@ -31,9 +31,9 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
             $"{_folder.Below("node")}:{_folder.Below("batch")}:{Environment.GetEnvironmentVariable("PATH")}";
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _folder.Dispose();
 
@@ -128,7 +128,7 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
     }
 
     // The node has device files that the agent's host lacks; the runtime is a stand-in that records its arguments.
-    [SkippableTheory]
+    [Theory]
     [InlineData("apptainer", "/dev/nvidiactl", 1, "--device=/dev/infiniband", "--nv")]
     [InlineData("singularity", "/dev/nvidiactl", 1, "--userns", "--nv")]
     [InlineData("apptainer", "/dev/kfd", 1, "--userns", "--rocm")]
@@ -138,7 +138,7 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
     [InlineData("podman", "/dev/kfd", 1, "--init", "/dev/kfd /dev/dri")]
     public async Task A_job_gets_the_GPUs_of_its_node(string runtime, string files, int gpus, string own, string passed)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("bwrap") is not null, RequiresToolAttribute.GetSkipReason("bwrap"));
+        Skips.For(RequiresToolAttribute.GetSkipReason("bwrap"));
         string devices = string.Join(' ', files.Split(' ').Select(file => $"--ro-bind /dev/null {file}"));
         OnNode($"bwrap --bind / / --dev /dev --tmpfs /run {devices}");
         string record = _folder.Below("arguments");

@@ -28,9 +28,9 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
         Outputs = [DataRef.Parse("x")],
     });
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _folder.Dispose();
 

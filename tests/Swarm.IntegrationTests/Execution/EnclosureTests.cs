@@ -15,9 +15,9 @@ public sealed class EnclosureTests : IAsyncLifetime
 
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("bwrap")]
     public async Task A_sandbox_shows_the_system_read_only_and_allows_writes_only_in_the_workspace()

@@ -15,9 +15,9 @@ public sealed class ResourceVariableTests : IAsyncLifetime
 
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task Concurrent_activities_get_different_devices_of_the_agents_list()

@@ -12,9 +12,9 @@ public sealed class ScriptFolderTests : IAsyncLifetime
 
     public ScriptFolderTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("scan")]

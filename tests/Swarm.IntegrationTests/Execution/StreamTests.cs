@@ -29,9 +29,9 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
         _site.Write("in", "abc\n");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _tools.Dispose();
 

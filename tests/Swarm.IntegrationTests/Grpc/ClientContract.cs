@@ -25,7 +25,7 @@ public abstract class ClientContract : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Unary_gives_the_response()
     {
         Ready();
@@ -34,7 +34,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(new Echo(), await Channel.UnaryAsync(EchoMethods.Say, new Echo(), Plain, TestTimeout.Seconds));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Unary_carries_three_mebibytes_both_ways()
     {
         Ready();
@@ -42,7 +42,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(sent, await Channel.UnaryAsync(EchoMethods.Say, sent, Plain, TestTimeout.Seconds));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Many_calls_share_the_channel()
     {
         Ready();
@@ -52,7 +52,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(sent, received);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Server_stream_gives_every_message_in_order()
     {
         Ready();
@@ -66,7 +66,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(Enumerable.Range(0, 2000), received);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Client_stream_gives_the_one_response()
     {
         Ready();
@@ -81,7 +81,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(string.Join(' ', Enumerable.Range(0, 500)), answer.Text);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Duplex_answers_while_the_client_still_sends()
     {
         Ready();
@@ -97,7 +97,7 @@ public abstract class ClientContract : IDisposable
         Assert.Null(await call.ReadAsync(TestTimeout.Seconds));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Duplex_sends_a_batch_with_one_flush()
     {
         Ready();
@@ -113,7 +113,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal(Enumerable.Range(0, 5000), received);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_error_brings_its_code_message_and_trailers()
     {
         Ready();
@@ -125,7 +125,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal("0001FF", Convert.ToHexString(error.Trailers.GetBytes("why-bin")!));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_error_comes_after_the_messages_before_it()
     {
         Ready();
@@ -142,7 +142,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal("enough", error.Status.Detail);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_duplex_error_reaches_the_reader()
     {
         Ready();
@@ -151,7 +151,7 @@ public abstract class ClientContract : IDisposable
         await FailsAsync(GrpcStatusCode.Aborted, async () => await call.ReadAsync(TestTimeout.Seconds));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Metadata_goes_both_ways()
     {
         Ready();
@@ -163,7 +163,7 @@ public abstract class ClientContract : IDisposable
         Assert.Equal("done", reply.Trailers.GetText("after"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_deadline_ends_the_call()
     {
         Ready();
@@ -179,7 +179,7 @@ public abstract class ClientContract : IDisposable
         await FailsAsync(GrpcStatusCode.DeadlineExceeded, () => DrainAsync(call.ReadAllAsync(TestTimeout.Seconds)));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cancelling_ends_the_call_and_leaves_the_channel_usable()
     {
         Ready();
@@ -198,7 +198,7 @@ public abstract class ClientContract : IDisposable
         await Unary_gives_the_response();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_unknown_method_is_unimplemented()
     {
         Ready();
@@ -207,7 +207,7 @@ public abstract class ClientContract : IDisposable
             () => Channel.UnaryAsync(EchoMethods.Missing, new Echo(), Plain, TestTimeout.Seconds));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_server_refuses_an_oversize_request()
     {
         Ready();
@@ -219,7 +219,7 @@ public abstract class ClientContract : IDisposable
         await Unary_gives_the_response();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_client_refuses_oversize_messages_both_ways()
     {
         Ready();
@@ -261,7 +261,7 @@ public abstract class ClientContract : IDisposable
         await call.CompleteAsync(TestTimeout.Seconds);
     }
 
-    private void Ready() => Skip.If(_server.Missing is not null, _server.Missing);
+    private void Ready() => Skips.For(_server.Missing);
 }
 
 /// <summary>Our client, our server, TCP.</summary>

@@ -17,7 +17,7 @@ public abstract class EchoTarget : IAsyncLifetime
     /// <summary>Why the server cannot run here; null if it can.</summary>
     internal virtual string? Missing => null;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Missing is null)
         {
@@ -26,7 +26,7 @@ public abstract class EchoTarget : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await StopAsync();
         _pki?.Dispose();

@@ -22,7 +22,7 @@ public sealed class LifecycleTests : IAsyncLifetime
     private WebApplication _app = null!;
     private GrpcChannel _channel = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -43,7 +43,7 @@ public sealed class LifecycleTests : IAsyncLifetime
         _channel = GrpcChannel.ForAddress(new Uri(_app.Urls.Single()));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _channel.Dispose();
         await _app.StopAsync(new CancellationToken(canceled: true));

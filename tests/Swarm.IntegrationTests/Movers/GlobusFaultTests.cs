@@ -14,14 +14,14 @@ public sealed class GlobusFaultTests : TestWithPrograms, IAsyncLifetime
     private GlobusSimulator _globus = null!;
     private IDataMover _mover = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _globus = await GlobusSimulator.StartAsync();
         _mover = Moves.Mover("globus", new MoverOptions { Globus = _globus.Options }, _time);
         await File.WriteAllTextAsync(Path.Combine(_globus.Data, "in"), "one");
     }
 
-    public async Task DisposeAsync() => await _globus.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _globus.DisposeAsync();
 
     [Fact]
     public async Task An_error_page_of_globus_auth_is_retried()

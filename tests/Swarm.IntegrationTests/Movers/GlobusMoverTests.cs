@@ -13,7 +13,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
     private TestNet _net = null!;
     private TestSite _site = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _globus = await GlobusSimulator.StartAsync();
         _net = TestNet.Create(new MoverOptions { Globus = _globus.Options });
@@ -23,7 +23,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
         File.WriteAllText(Path.Combine(_globus.Data, "in/deep/2"), "two\n");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _net.DisposeAsync();
         await _globus.DisposeAsync();

@@ -29,7 +29,7 @@ public abstract class NatsServerTest : IAsyncLifetime, IDisposable
         ReconnectWaitMax = TimeSpan.FromMilliseconds(100),
     };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (RequiresToolAttribute.Find("nats-server") is not null)
         {
@@ -37,7 +37,7 @@ public abstract class NatsServerTest : IAsyncLifetime, IDisposable
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (NatsConnection connection in _connections)
         {

@@ -28,7 +28,7 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
 
     private Control.ControlClient Client => new(_channel.Invoker);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(_log).AddFilter("Microsoft", LogLevel.Warning);
@@ -41,7 +41,7 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
         _channel = new AgentChannel(new Uri(_app.Urls.Single()), new AgentChannelOptions());
     }
 
-    public async Task DisposeAsync() => await _app.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _app.DisposeAsync();
 
     public void Dispose()
     {

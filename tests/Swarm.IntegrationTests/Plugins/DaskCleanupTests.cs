@@ -26,9 +26,9 @@ public sealed class DaskCleanupTests : IAsyncLifetime
         _pids = _site.WriteOutside("pids/none", "") + "-there";
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool(Package)]
     public async Task No_process_is_left_after_the_script_exits()

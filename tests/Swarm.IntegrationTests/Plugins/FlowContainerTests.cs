@@ -37,9 +37,9 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
     private readonly TempFolder _folder = new();
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _folder.Dispose();
 

@@ -23,9 +23,9 @@ public sealed class FlowPluginTests : IAsyncLifetime
 
     public FlowPluginTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("python3")]
     public async Task A_python_script_gets_its_arguments_and_its_requirements_are_checked()
@@ -42,7 +42,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
             failed.Message, StringComparison.Ordinal);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("beam>=1.20,<2", "")]
     [InlineData("beam >= 1.20, < 2, beam==1.26.*", "")]
     [InlineData("beam[fast]~=1.20 beam", "")]
@@ -50,8 +50,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
     [InlineData("beam>1.3,<1.26,other", "beam>1.3,<1.26 (there is 1.26.4), other (not installed)")]
     public async Task Versions_are_compared_with_and_without_the_packaging_module(string requires, string lacks)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason(s_python.Item2) is not null,
-            RequiresToolAttribute.GetSkipReason(s_python.Item2));
+        Skips.For(RequiresToolAttribute.GetSkipReason(s_python.Item2));
         _site.Write("say.py", "open('x', 'w')");
         string packages = Path.GetDirectoryName(_site.WriteOutside("bare/packaging.py", "raise ImportError"))!;
         string beam = "beam-1.26.4.dist-info/METADATA";

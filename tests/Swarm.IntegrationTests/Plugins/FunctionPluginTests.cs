@@ -22,9 +22,9 @@ public sealed class FunctionPluginTests : IAsyncLifetime
 
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("dotnet")]
     public async Task A_function_is_called_by_name_with_its_arguments()

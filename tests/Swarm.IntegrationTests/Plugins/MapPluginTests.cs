@@ -17,9 +17,9 @@ public sealed class MapPluginTests : IAsyncLifetime
 
     public MapPluginTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_map_runs_each_element_retries_failures_and_collects_the_outputs()

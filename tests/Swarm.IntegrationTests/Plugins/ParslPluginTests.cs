@@ -26,9 +26,9 @@ public sealed class ParslPluginTests : IAsyncLifetime
     // Last on PATH, so that the plugin has to find the Python beside Parsl.
     public ParslPluginTests() => _net.Variables["PATH"] = $"/usr/bin:/bin:{s_bin}";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task An_agent_without_Parsl_starts_no_Python_to_find_out()

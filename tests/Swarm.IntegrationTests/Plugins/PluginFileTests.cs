@@ -17,9 +17,9 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     private readonly TempFolder _files = new();
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _files.Dispose();
 

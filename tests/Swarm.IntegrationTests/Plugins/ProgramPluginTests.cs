@@ -27,9 +27,9 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         Outputs = [DataRef.Parse("x")],
     });
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     public void Dispose() => _files.Dispose();
 

@@ -18,9 +18,9 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
 
     public PythonEnvironmentTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool(Python)]
     public async Task A_script_runs_in_a_venv_with_its_packages()
@@ -117,10 +117,10 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
         Assert.Contains($"{name}>={minimum} (there is {version})", (await _site.Fail(Orders.Single(spec))).Message);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Python_3_6_checks_for_packages()
     {
-        Skip.If(RequiresToolAttribute.Find("python3.6") is null, "there is no python3.6 on PATH");
+        Assert.SkipWhen(RequiresToolAttribute.Find("python3.6") is null, "there is no python3.6 on PATH");
         string package = _site.WriteOutside("old/beam_line-1.2.dist-info/METADATA", "Name: beam_line\nVersion: 1.2\n");
 
         // A pyenv shim runs only if its version is selected.

@@ -39,7 +39,7 @@ public sealed class BrokerPermissionsTests : IAsyncLifetime, IDisposable
 
     private static AgentId Bob => AgentId.Parse("bob");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _state = new StateFolder(owner: "alice");
         if (RequiresToolAttribute.Find("nats-server") is null)
@@ -52,7 +52,7 @@ public sealed class BrokerPermissionsTests : IAsyncLifetime, IDisposable
         _pool = await PoolAsync(Alice, founding: true);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (IAsyncDisposable one in Enumerable.Reverse(_opened))
         {

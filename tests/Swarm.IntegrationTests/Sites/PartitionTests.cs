@@ -18,9 +18,9 @@ public sealed class PartitionTests : IAsyncLifetime
 
     private string Gate => Path.Combine(_hpc.Agent.Options.Fabric.Root, "..", "..", "gate");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_lab?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_hpc?.DisposeAsync() ?? ValueTask.CompletedTask);

@@ -32,9 +32,9 @@ public sealed class RogueSiteTests : IAsyncLifetime, IAsyncDisposable
 
     private string Address => $"127.0.0.1:{_lab.Agent.Options.Port}";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    ValueTask IAsyncDisposable.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

@@ -17,14 +17,14 @@ public abstract class TwoSites : IAsyncLifetime
 
     private protected string Witness => Path.GetFullPath($"{Hpc.Agent.Options.Fabric.Root}/../../witness");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Lab = await LiveSite.StartAsync("lab", ["scope"]);
         Hpc = await LiveSite.StartAsync("hpc", ["node"], LiveSite.Everyone("lab"));
         Link = await Lab.LinkAsync(Hpc);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Lab.DisposeAsync();
         await Hpc.DisposeAsync();

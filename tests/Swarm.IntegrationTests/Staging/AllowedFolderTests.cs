@@ -26,9 +26,9 @@ public sealed class AllowedFolderTests : IAsyncLifetime
         Link("open/run", "../runs/7");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData(false)]

@@ -19,9 +19,9 @@ public sealed class ChangedInputTests : IAsyncLifetime
         _site = _net.Add("alpha");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_change_that_is_undone_still_fails_the_reader()

@@ -13,9 +13,9 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
 
     public CheckpointFilesTests() => (_alpha, _beta) = (_net.Add("alpha"), _net.Add("beta"));
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_large_folder_arrives_with_empty_folders_modes_and_write_order()

@@ -38,9 +38,9 @@ public sealed class ColleagueFileTests : IAsyncLifetime
         File.CreateSymbolicLink(Path.Combine(_holder.Root, "closed/secret-link"), "nowhere");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("open", null)]

@@ -233,7 +233,7 @@ public sealed class ContentBudgetTests : IDisposable
                 .Sum(file => file.Length));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Without_a_budget_the_disk_size_is_the_limit()
     {
         using TinyDisk disk = TinyDisk.Mount(_folder.Below("tiny"), megabytes: 16);

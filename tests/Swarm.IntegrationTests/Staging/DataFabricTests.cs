@@ -18,9 +18,9 @@ public sealed class DataFabricTests : IAsyncLifetime
         _b = _net.Add("beta");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task An_output_is_fetched_by_its_consumer_which_becomes_a_holder()

@@ -398,7 +398,7 @@ public sealed class DiskContentStoreTests : IDisposable
         Assert.Empty(Directory.GetFiles(_folders.Partial));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_full_disk_is_reported_with_its_path()
     {
         using TinyDisk disk = TinyDisk.Mount(_folder.Below("tiny"), megabytes: 1);

@@ -14,9 +14,9 @@ public sealed class ExternalTransferTests : IAsyncLifetime
 
     public ExternalTransferTests() => _net.ExtraMovers.Add(_mover);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task Uploads_to_a_slow_host_do_not_block_inputs()

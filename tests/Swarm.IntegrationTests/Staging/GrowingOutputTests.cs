@@ -36,9 +36,9 @@ public sealed class GrowingOutputTests : IAsyncLifetime
     private string[] Copies =>
         Directory.Exists(_site.Folders.Scratch) ? Directory.GetFiles(_site.Folders.Scratch, "input-*") : [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData(null, 18 * MiB)]

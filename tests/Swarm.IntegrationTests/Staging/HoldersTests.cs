@@ -22,9 +22,9 @@ public sealed class HoldersTests : IAsyncLifetime
         _c = _net.Add("gamma");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_large_blob_is_fetched_from_all_its_holders()

@@ -15,9 +15,9 @@ public sealed class OutputKindsTests : IAsyncLifetime
 
     public OutputKindsTests() => (_alpha, _beta) = (_net.Add("alpha"), _net.Add("beta"));
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData(1)]

@@ -9,9 +9,9 @@ public sealed class PinnedDigestTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("file://ROOT/in/data.txt", ErrorCode.ChecksumMismatch)]

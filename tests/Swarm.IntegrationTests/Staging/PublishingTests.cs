@@ -17,9 +17,9 @@ public sealed class PublishingTests : IAsyncLifetime
 
     public PublishingTests() => _site = _net.Add("alpha");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_taken_destination_fails_the_attempt_and_changes_nothing_until_the_next_one()

@@ -11,13 +11,13 @@ public sealed class ReadOnceTests
 {
     private const double OutputBytes = 24 << 20;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("truncate -s 24M d/f")]
     [InlineData("truncate -s 24M d/f; ln -s f d/alias")]
     [InlineData("for i in f $(seq 383); do echo $i > d/$i; done; truncate -s 64K d/*; touch -d tomorrow d/marker")]
     public async Task An_output_is_read_once_on_its_way_to_a_reader(string write)
     {
-        Skip.If(RequiresToolAttribute.Find("bwrap") is null, "mounts need bubblewrap");
+        Assert.SkipWhen(RequiresToolAttribute.Find("bwrap") is null, "mounts need bubblewrap");
         await using TestNet net = TestNet.Create();
         TestSite site = net.Add("alpha");
 

@@ -18,9 +18,9 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
 
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("bwrap")]
     public async Task A_read_only_input_is_not_copied_and_cannot_be_written_at_any_agent()

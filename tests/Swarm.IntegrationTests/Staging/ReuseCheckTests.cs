@@ -18,9 +18,9 @@ public sealed class ReuseCheckTests : IAsyncLifetime
         _site = _net.Add("alpha");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task Outputs_that_belong_outside_the_swarm_are_uploaded_again()

@@ -19,9 +19,9 @@ public sealed class ReuseTests : IAsyncLifetime
 
     private int Runs => File.Exists(ExecutionLog) ? File.ReadAllLines(ExecutionLog).Length : 0;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task A_repeatable_activity_runs_once_for_the_same_inputs_and_is_published_in_every_campaign()

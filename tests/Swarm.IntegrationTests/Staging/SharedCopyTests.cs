@@ -22,9 +22,9 @@ public sealed class SharedCopyTests : IAsyncLifetime
         _site = Add("alpha");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("activity://make/d", false)]

@@ -21,9 +21,9 @@ public sealed class SharedFolderTests : IAsyncLifetime
         _b = _net.Add("beta");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
     public async Task Reading_an_agents_root_omits_its_private_folder_and_its_campaigns()

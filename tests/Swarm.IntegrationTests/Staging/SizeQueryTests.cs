@@ -16,9 +16,9 @@ public sealed class SizeQueryTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("alpha://reference/a", 3)]

@@ -14,9 +14,9 @@ internal sealed class TinyDisk : IDisposable
 
     internal static TinyDisk Mount(string path, int megabytes)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "mounting a small disk needs root");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "mounting a small disk needs root");
         Directory.CreateDirectory(path);
-        Skip.IfNot(
+        Assert.SkipUnless(
             Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "tmpfs", path) == 0,
             "tmpfs cannot be mounted here");
         return new TinyDisk(path);

@@ -16,9 +16,9 @@ public sealed class WritableInputTests : IAsyncLifetime
         _site = _net.Add("alpha");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _net.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
 
     [Theory]
     [InlineData("activity://make/x")]

@@ -24,14 +24,14 @@ public sealed class QueueAdviserTests : IAsyncLifetime
     private ScriptedModel _model = null!;
     private QueueAdviser _adviser = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await File.WriteAllTextAsync(_keyFile, $"\uFEFF{Key}\r\n");
         _model = await ScriptedModel.StartAsync();
         _adviser = new QueueAdviser(new() { Endpoint = _model.Endpoint, Model = "m", KeyFile = _keyFile }, _time);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         File.Delete(_keyFile);
         await _model.DisposeAsync();

@@ -11,9 +11,9 @@ public sealed class AgentCommandTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync() => _agent = await FakeControl.StartAsync();
+    public async ValueTask InitializeAsync() => _agent = await FakeControl.StartAsync();
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
     public async Task Start_refuses_a_socket_that_another_agent_listens_on()

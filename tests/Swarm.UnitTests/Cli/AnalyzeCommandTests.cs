@@ -27,7 +27,7 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
     private WebApplication _model = null!;
     private RequestDelegate _answer = http => Complete(http, "F1 is the cause.");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
@@ -44,7 +44,7 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
         _cli.Variables["SWARM_AI_KEY"] = Key;
     }
 
-    public async Task DisposeAsync() => await _model.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _model.DisposeAsync();
 
     [Fact]
     public async Task The_text_has_the_evidence_the_effects_and_the_next_steps_and_nothing_is_sent()

@@ -22,13 +22,13 @@ public sealed class CommandTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _agent = await FakeControl.StartAsync();
         _agent.Campaign = Mosaic();
     }
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Theory]
     [InlineData("--nonsense", "--nonsense")]

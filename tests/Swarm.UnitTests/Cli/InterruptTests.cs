@@ -34,9 +34,9 @@ public sealed class InterruptTests : IAsyncLifetime
 
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync() => _agent = await FakeControl.StartAsync();
+    public async ValueTask InitializeAsync() => _agent = await FakeControl.StartAsync();
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [RequiresTool("python3")]
     public async Task Campaigns_not_yet_followed_are_canceled_too()

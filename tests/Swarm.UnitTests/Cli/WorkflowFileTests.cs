@@ -18,9 +18,9 @@ public sealed class WorkflowFileTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync() => _agent = await FakeControl.StartAsync();
+    public async ValueTask InitializeAsync() => _agent = await FakeControl.StartAsync();
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
     public async Task An_instance_runs_as_a_campaign()

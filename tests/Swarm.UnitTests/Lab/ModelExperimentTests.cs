@@ -22,7 +22,7 @@ public sealed class ModelExperimentTests : IAsyncLifetime, IDisposable
         seeds: 1
         """;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         File.SetUnixFileMode(_lab.Write("key", Key), UnixFileMode.UserRead);
         _model = await ScriptedModel.StartAsync();
@@ -30,7 +30,7 @@ public sealed class ModelExperimentTests : IAsyncLifetime, IDisposable
             http, ScriptedModel.Decide((call.State.GetProperty("waiting").GetArrayLength(), "start", $"by {Key}")));
     }
 
-    public async Task DisposeAsync() => await _model.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _model.DisposeAsync();
 
     public void Dispose() => _lab.Dispose();
 

@@ -24,9 +24,9 @@ public sealed class PathChoiceTests : IAsyncLifetime, IAsyncDisposable
 
     private string Forwarders => string.Concat(_routes.Offers.WaysTo(_route).Select(one => one.Way.Next));
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _routes.DisposeAsync();
 

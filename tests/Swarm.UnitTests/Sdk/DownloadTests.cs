@@ -14,9 +14,9 @@ public sealed class DownloadTests : IAsyncLifetime
 
     private string Target => Path.Combine(_agent.Folder.FullName, "out");
 
-    public async Task InitializeAsync() => _agent = await FakeControl.StartAsync();
+    public async ValueTask InitializeAsync() => _agent = await FakeControl.StartAsync();
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Theory]
     [InlineData("c/tree", "/obs.ms/TABLE/f")]

@@ -20,13 +20,13 @@ public sealed class FeatureTests : IAsyncLifetime
 
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _agent = await FakeControl.StartAsync();
         _agent.Status.Version = "0.1.0";
     }
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
     public async Task A_campaign_is_refused_before_anything_is_uploaded_or_submitted()

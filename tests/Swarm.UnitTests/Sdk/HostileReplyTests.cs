@@ -27,9 +27,9 @@ public sealed class HostileReplyTests : IAsyncLifetime
 
     private string Socket => Path.Combine(_folder.FullName, "evil.sock");
 
-    public Task InitializeAsync() => _app.StartAsync();
+    public async ValueTask InitializeAsync() => await _app.StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _app.DisposeAsync();
         _folder.Delete(recursive: true);

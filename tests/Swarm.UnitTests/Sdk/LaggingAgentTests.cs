@@ -10,13 +10,13 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     private FakeControl _ahead = null!;
     private FakeControl _behind = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _ahead = await FakeControl.StartAsync("ahead");
         _behind = await FakeControl.StartAsync("behind");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _ahead.DisposeAsync();
         await _behind.DisposeAsync();

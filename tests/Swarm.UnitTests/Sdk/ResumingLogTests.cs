@@ -19,13 +19,13 @@ public sealed class ResumingLogTests : IAsyncLifetime
     private readonly StringBuilder[] _text = [new(), new()];
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _agent = await FakeControl.StartAsync();
         _agent.Activities[$"a+{int.MaxValue}"] = new() { Summary = _activity };
     }
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Theory]
     [InlineData(true)]

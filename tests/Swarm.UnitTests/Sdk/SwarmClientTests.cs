@@ -17,9 +17,9 @@ public sealed class SwarmClientTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
 
-    public async Task InitializeAsync() => _agent = await FakeControl.StartAsync();
+    public async ValueTask InitializeAsync() => _agent = await FakeControl.StartAsync();
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
     public async Task Dispatch_uploads_the_files_and_then_submits()

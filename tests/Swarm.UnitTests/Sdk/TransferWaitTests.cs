@@ -17,14 +17,14 @@ public sealed class TransferWaitTests : IAsyncLifetime
 
     private int WaitedSeconds => _time.Waits.Sum() / 1000;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _agent = await FakeControl.StartAsync();
         _agent.Blobs[s_digest] = "hello"u8.ToArray();
         _agent.Located.Files.Add(ModelCodec.Encode(new OutputFile("out.txt", 5, s_digest, false)));
     }
 
-    public async Task DisposeAsync() => await _agent.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _agent.DisposeAsync();
 
     // The first call lists the file, and for a digest or a path it also fetches it.
     [Theory]

@@ -2,7 +2,7 @@ using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 using Swarm.TestCampaign;
-using Xunit.Abstractions;
+using Xunit;
 
 namespace Swarm.EndToEndTests.Histories;
 

@@ -40,13 +40,13 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         Time = TimeProvider.System,
     };
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _plugin.Begin(Site);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _plugin.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _plugin.DisposeAsync();
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
