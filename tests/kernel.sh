@@ -16,4 +16,4 @@ echo +memory >/sys/fs/cgroup/cgroup.subtree_control
 mkdir /sys/fs/cgroup/unit
 echo $$ >/sys/fs/cgroup/unit/cgroup.procs
 sleep 1000 &
-exec dotnet "$dll"
+exec dotnet "$dll" -class Swarm.IntegrationTests.Execution.CgroupTests -failSkips

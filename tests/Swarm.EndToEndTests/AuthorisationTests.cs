@@ -5,7 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A multi-user swarm: whose campaigns run where, and who may access them.</summary>
 public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime
 {
     private const int NotFound = 4;
     private const int NotAllowed = 77;
@@ -32,8 +32,6 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     private TestHome Home => _swarm.Home;
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 

@@ -7,7 +7,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>
 /// Fault 8, first half: an agent that cannot start gives the reason in one line and leaves no partial state.
 /// </summary>
-public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
+public sealed class BadAgentTests : IAsyncLifetime
 {
     private const int HostConfiguration = 78;
     private const int Unreachable = 3;
@@ -25,8 +25,6 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         Assert.Empty(_home.ProcessIds());
         await _home.DisposeAsync();
     }
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [Fact]
     public async Task Malformed_yaml_is_named_with_its_line()

@@ -10,7 +10,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A swarm with a CA: enrolment, rejection, revocation and the secrecy of keys.</summary>
 public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime
 {
     private const int HostConfiguration = 78;
     private const int Usage = 2;
@@ -27,8 +27,6 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     private string Backup => Home.File("log.tar");
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 

@@ -5,7 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Experiments whose policy is a C# file, which is compiled and run in its own process.</summary>
 [Trait("Tier", "Full")]
-public sealed class CustomPolicyTests : IAsyncLifetime, IAsyncDisposable
+public sealed class CustomPolicyTests : IAsyncLifetime
 {
     /// <summary>The built-in policy sjf, which misbehaves as a variable says.</summary>
     internal const string Policy = """
@@ -38,8 +38,6 @@ public sealed class CustomPolicyTests : IAsyncLifetime, IAsyncDisposable
     private readonly TestHome _home = new();
 
     public async ValueTask InitializeAsync() => await File.WriteAllTextAsync(_home.File("my policy.cs"), Policy);
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
 

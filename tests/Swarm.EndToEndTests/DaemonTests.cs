@@ -4,7 +4,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>How an agent, its broker and its log follower behave when the other side is gone.</summary>
 [Trait("Tier", "Full")]
-public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
+public sealed class DaemonTests : IAsyncLifetime
 {
     private const UnixFileMode Program = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -15,8 +15,6 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
     public async Task A_joiner_waits_for_an_unreachable_broker_and_does_not_report_a_host_error()

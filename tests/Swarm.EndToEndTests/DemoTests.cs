@@ -8,7 +8,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>Runs demo.sh in a temporary folder with the binaries under test.</summary>
 [Trait("Needs", "Demo")]
 [Trait("Tier", "Full")]
-public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
@@ -16,15 +16,13 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
 
     private string TemporaryFolder => _home.File("tmp");
 
-    public ValueTask InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(TemporaryFolder);
-        return CheckoutBuild.BuildDemoAsync();
+        await CheckoutBuild.BuildDemoAsync();
     }
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
     [Trait("Run", "CI")]

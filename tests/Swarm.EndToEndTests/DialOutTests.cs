@@ -7,7 +7,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>An agent behind a firewall that blocks incoming connections works through a relay.</summary>
 [Trait("Tier", "Full")]
 public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime
 {
     private const string Outside = "10.97.31.1";
     private const string Inside = "10.97.31.2";
@@ -21,8 +21,6 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     private static string[] Within => ["ip", "netns", "exec", s_namespace];
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -5,7 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The agents of a lab measure the emulated latencies.</summary>
 [Trait("Tier", "Full")]
-public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
+public sealed class LabTests : IAsyncLifetime
 {
     private static readonly string[] s_agents = ["oslo-1", "lima-1", "perth-1", "rome-1"];
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);
@@ -24,8 +24,6 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
     private string Losses { get; set; } = "";
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
     public async Task Agents_measure_the_matrix_remove_a_silenced_member_and_leave_nothing_behind()

@@ -7,7 +7,7 @@ namespace Swarm.EndToEndTests;
 [Trait("Tier", "Full")]
 [Trait("User", "Root")]
 public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime
 {
     private readonly string _password = Guid.NewGuid().ToString("N");
     private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output);
@@ -35,8 +35,6 @@ public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
             "--set", $"listen={_hosts.Address("outside")}", "--set", "port=443", "--set", "workers.only=true",
             "--set", "workers.groups.0.name=all", "--set", "workers.groups.0.keptData=true");
     }
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -6,7 +6,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>A rotated CA key and a revocation reach a linked site. The site <c>lab</c> opens the connections.</summary>
 [Trait("Tier", "Full")]
 public sealed class SiteTrustTests(TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
 
@@ -18,8 +18,6 @@ public sealed class SiteTrustTests(TestPrograms programs, ITestOutputHelper outp
         await Task.WhenAll(_lab.FoundSiteAsync("scope"), _hpc.FoundSiteAsync("node"));
         await _lab.LinkAsync(_hpc, "hpc");
     }
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -9,6 +9,12 @@ internal sealed class FaultRunLog(TimeProvider time) : ITestOutputHelper
 
     internal IReadOnlyList<string> Lines => _lines;
 
+    string ITestOutputHelper.Output => string.Join('\n', _lines);
+
+    void ITestOutputHelper.Write(string message) => WriteLine(message);
+
+    void ITestOutputHelper.Write(string format, params object[] args) => WriteLine(format, args);
+
     public void WriteLine(string message) => _lines.Add(message);
 
     public void WriteLine(string format, params object[] args) => WriteLine(string.Format(format, args));

@@ -13,7 +13,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Campaigns that grow while they run, written with the SDK and run on full agents.</summary>
-public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
+public sealed class DynamicCampaignTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(4));
     private LiveSwarm _swarm = null!;
@@ -25,12 +25,11 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
         _client = SwarmClient.Connect(_swarm["alpha"].Options.Socket);
     }
 
-    public void Dispose() => _limit.Dispose();
-
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _swarm.DisposeAsync();
+        _limit.Dispose();
     }
 
     [RequiresTool("nats-server")]

@@ -1,5 +1,4 @@
 using Swarm.IntegrationTests.Execution;
-using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;

@@ -14,7 +14,7 @@ namespace Swarm.IntegrationTests.Batch;
 /// returns the test's next response.
 /// </summary>
 [Trait("Tier", "Full")]
-public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
+public sealed class ForgetfulSlurmTests : IAsyncLifetime
 {
     private const string Forgotten = "true";
     private const string TimesOut = "echo 'slurm_load_jobs error: Socket timed out on send/recv operation' >&2; exit 1";
@@ -28,9 +28,11 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _tools.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _tools.Dispose();
+    }
 
     [Theory]
     [InlineData("echo 1 > x", ErrorCode.None)]

@@ -10,7 +10,7 @@ namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Attempts and pilots as jobs of a real HTCondor pool.</summary>
 [Trait("Tier", "Full")]
-public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCondorFixture>, IAsyncLifetime, IDisposable
+public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCondorFixture>, IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
     private readonly TempFolder _folder = new();
@@ -29,9 +29,11 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [RequiresTool("condor_master", "condor_submit")]
     public async Task A_job_gets_its_requested_resources_and_special_characters_are_not_interpreted()

@@ -17,5 +17,5 @@ public sealed class NewerSlurmFixture : IAsyncLifetime
         }
     }
 
-    public async ValueTask DisposeAsync() => await Cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public async ValueTask DisposeAsync() => await (Cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
 }

@@ -11,7 +11,7 @@ namespace Swarm.IntegrationTests.Batch;
 /// LSF, PBS and Flux through <see cref="ScriptedBatch">scripted commands</see> that come first on PATH.
 /// </summary>
 [Trait("Tier", "Full")]
-public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
+public sealed class ScriptedBatchTests : IAsyncLifetime
 {
     private readonly TempFolder _tools = new();
     private readonly TestNet _net = TestNet.Create();
@@ -27,9 +27,11 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _tools.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _tools.Dispose();
+    }
 
     [Fact]
     public async Task Pbs_lists_a_job_submitted_after_the_previous_listing()

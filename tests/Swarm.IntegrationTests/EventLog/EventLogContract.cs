@@ -6,7 +6,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.EventLog;
 
 /// <summary>The contract of every event log implementation.</summary>
-public abstract class EventLogContract : IAsyncLifetime, IDisposable
+public abstract class EventLogContract : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private readonly CancellationTokenSource _limit = new(Limit);
@@ -20,14 +20,12 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
     /// <summary>Opens the log as an agent. All agents of a test share one log.</summary>
     internal abstract Task<IEventLog> OpenLogAsync(AgentId agent);
 
-    public abstract Task InitializeAsync();
+    public abstract ValueTask InitializeAsync();
 
-    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-    public void Dispose()
+    public virtual ValueTask DisposeAsync()
     {
-        Dispose(disposing: true);
-        GC.SuppressFinalize(this);
+        _limit.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]
@@ -204,8 +202,6 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
         Assert.Equal(ErrorCode.ChecksumMismatch, refused.Code);
         Assert.Null(await pool.OpenAsync(digest, Ct));
     }
-
-    protected virtual void Dispose(bool disposing) => _limit.Dispose();
 
     private protected async Task<List<AgentInput>> TakeAsync(IEventLog pool, ulong after, int count)
     {

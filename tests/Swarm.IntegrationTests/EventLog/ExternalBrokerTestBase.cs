@@ -13,7 +13,7 @@ namespace Swarm.IntegrationTests.EventLog;
 /// <summary>
 /// Base class for tests of the log at an external nats-server, which the test may also change directly.
 /// </summary>
-public abstract class ExternalBrokerTestBase : IAsyncLifetime, IDisposable
+public abstract class ExternalBrokerTestBase : IAsyncLifetime
 {
     protected const string LogStream = "SWARM_LOG_main";
     protected const string BlobStream = "OBJ_SWARM_BLOBS_main";
@@ -35,12 +35,8 @@ public abstract class ExternalBrokerTestBase : IAsyncLifetime, IDisposable
         {
             await one.DisposeAsync();
         }
-    }
 
-    public void Dispose()
-    {
         _limit.Dispose();
-        GC.SuppressFinalize(this);
     }
 
     /// <summary>Disposes something when the test ends.</summary>

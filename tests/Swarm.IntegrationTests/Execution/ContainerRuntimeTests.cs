@@ -13,7 +13,7 @@ namespace Swarm.IntegrationTests.Execution;
 
 /// <summary>Where podman and Apptainer differ: entry points, memory limits, GPUs, mounts and streams.</summary>
 [Trait("Tier", "Full")]
-public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
+public sealed class ContainerRuntimeTests : IAsyncLifetime
 {
     private const string Image = "alpha://image.tar";
 
@@ -33,9 +33,11 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [RequiresTool("podman", "runc")]
     public async Task Podman_runs_the_command_without_the_entry_point_of_the_image()

@@ -16,7 +16,7 @@ namespace Swarm.IntegrationTests.Execution;
 /// A restarted agent finds the external jobs of its previous process. These tests write the saved job handle
 /// themselves.
 /// </summary>
-public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
+public sealed class DetachedJobsTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();
     private readonly TestNet _net = TestNet.Create();
@@ -30,9 +30,11 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [Fact]
     public async Task The_next_attempt_reattaches_to_the_job_and_keeps_its_outputs()

@@ -9,7 +9,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Execution;
 
 /// <summary>Files for standard streams and failure patterns, for local programs and for batch jobs.</summary>
-public sealed class StreamTests : IAsyncLifetime, IDisposable
+public sealed class StreamTests : IAsyncLifetime
 {
     private const int MaxLogBytes = 1000;
 
@@ -31,9 +31,11 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _tools.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _tools.Dispose();
+    }
 
     [Theory]
     [InlineData("shell")]

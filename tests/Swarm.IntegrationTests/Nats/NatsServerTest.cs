@@ -7,7 +7,7 @@ namespace Swarm.IntegrationTests.Nats;
 
 /// <summary>Base class for tests against a real server, with connection cleanup and a timeout.</summary>
 [Trait("Tier", "Full")]
-public abstract class NatsServerTest : IAsyncLifetime, IDisposable
+public abstract class NatsServerTest : IAsyncLifetime
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
@@ -48,12 +48,8 @@ public abstract class NatsServerTest : IAsyncLifetime, IDisposable
         {
             await _server.DisposeAsync();
         }
-    }
 
-    public void Dispose()
-    {
         _limit.Dispose();
-        GC.SuppressFinalize(this);
     }
 
     /// <summary>Fills the server's folder before it starts.</summary>

@@ -16,7 +16,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>How the agent's gRPC set-up ends, reports and logs calls whose method does not return normally.</summary>
-public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
+public sealed class ServerErrorTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
@@ -41,10 +41,9 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
         _channel = new AgentChannel(new Uri(_app.Urls.Single()), new AgentChannelOptions());
     }
 
-    public async ValueTask DisposeAsync() => await _app.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _app.DisposeAsync();
         _channel.Dispose();
         _log.Dispose();
     }

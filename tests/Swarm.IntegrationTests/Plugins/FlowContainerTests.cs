@@ -11,7 +11,7 @@ namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>Workflow engines in containers, which see only their image.</summary>
 [Trait("Tier", "Full")]
-public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
+public sealed class FlowContainerTests : IAsyncLifetime
 {
     private const string Image = "alpha://image.tar";
 
@@ -39,9 +39,11 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [RequiresTool("podman", "runc")]
     public async Task Each_element_of_a_map_is_in_a_container()

@@ -12,16 +12,18 @@ using Xunit;
 namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>Plugins loaded from files and run by an agent's runner.</summary>
-public sealed class PluginFileTests : IAsyncLifetime, IDisposable
+public sealed class PluginFileTests : IAsyncLifetime
 {
     private readonly TempFolder _files = new();
     private readonly TestNet _net = TestNet.Create();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _files.Dispose();
+    }
 
     [Fact]
     [Trait("Tier", "Full")]

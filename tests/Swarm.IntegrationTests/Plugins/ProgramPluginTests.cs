@@ -11,7 +11,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>The check, attach and cancel requests of program plugins.</summary>
-public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
+public sealed class ProgramPluginTests : IAsyncLifetime
 {
     private const string Describes = """echo '{"description":"d","answers":["check","attach"]}'""";
     private const string Accepts = """echo '{"refused":[]}'""";
@@ -29,9 +29,11 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await _net.DisposeAsync();
-
-    public void Dispose() => _files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        _files.Dispose();
+    }
 
     [Fact]
     public async Task An_accepted_activity_is_run()

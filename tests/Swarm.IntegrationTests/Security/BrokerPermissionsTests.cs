@@ -19,7 +19,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Security;
 
 /// <summary>Broker permissions: no agent can publish under another's name, even through the server's replies.</summary>
-public sealed class BrokerPermissionsTests : IAsyncLifetime, IDisposable
+public sealed class BrokerPermissionsTests : IAsyncLifetime
 {
     private const string Log = "SWARM_LOG_s1";
     private const string Content = "OBJ_SWARM_BLOBS_s1";
@@ -60,9 +60,8 @@ public sealed class BrokerPermissionsTests : IAsyncLifetime, IDisposable
         }
 
         await _state.DisposeAsync();
+        _limit.Dispose();
     }
-
-    public void Dispose() => _limit.Dispose();
 
     [RequiresTool("nats-server", "setsid")]
     public async Task An_agent_appends_under_its_own_name_and_reads_all_entries()

@@ -20,7 +20,7 @@ namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>A linked site that lies, floods, or asks for what it was not offered.</summary>
 [Trait("Tier", "Full")]
-public sealed class RogueSiteTests : IAsyncLifetime, IAsyncDisposable
+public sealed class RogueSiteTests : IAsyncLifetime
 {
     private const string Secret = "the secret\n";
 
@@ -33,8 +33,6 @@ public sealed class RogueSiteTests : IAsyncLifetime, IAsyncDisposable
     private string Address => $"127.0.0.1:{_lab.Agent.Options.Port}";
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    ValueTask IAsyncDisposable.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

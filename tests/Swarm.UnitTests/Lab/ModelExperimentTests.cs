@@ -6,7 +6,7 @@ using Xunit;
 namespace Swarm.UnitTests.Lab;
 
 /// <summary>Simulated experiments with the llm policy against a scripted endpoint, and their replay.</summary>
-public sealed class ModelExperimentTests : IAsyncLifetime, IDisposable
+public sealed class ModelExperimentTests : IAsyncLifetime
 {
     private const string Key = "sk-opensesame";
 
@@ -30,9 +30,11 @@ public sealed class ModelExperimentTests : IAsyncLifetime, IDisposable
             http, ScriptedModel.Decide((call.State.GetProperty("waiting").GetArrayLength(), "start", $"by {Key}")));
     }
 
-    public async ValueTask DisposeAsync() => await _model.DisposeAsync();
-
-    public void Dispose() => _lab.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _model.DisposeAsync();
+        _lab.Dispose();
+    }
 
     [Fact]
     public async Task The_answers_order_the_jobs_and_replay_without_the_endpoint_or_the_key()

@@ -8,7 +8,7 @@ using Xunit;
 namespace Swarm.UnitTests.Peers;
 
 /// <summary>Which path an agent chooses, and which connections follow it.</summary>
-public sealed class PathChoiceTests : IAsyncLifetime, IAsyncDisposable
+public sealed class PathChoiceTests : IAsyncLifetime
 {
     private static readonly Way s_direct = Way.To("z:1");
 
@@ -25,8 +25,6 @@ public sealed class PathChoiceTests : IAsyncLifetime, IAsyncDisposable
     private string Forwarders => string.Concat(_routes.Offers.WaysTo(_route).Select(one => one.Way.Next));
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
     public ValueTask DisposeAsync() => _routes.DisposeAsync();
 

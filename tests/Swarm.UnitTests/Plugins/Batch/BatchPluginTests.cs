@@ -10,7 +10,7 @@ using Xunit;
 namespace Swarm.UnitTests.Plugins.Batch;
 
 /// <summary>Failures around job submission.</summary>
-public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
+public sealed class BatchPluginTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private static readonly ActivitySpec s_job = new() { Name = "job", Plugin = "slurm", Arguments = ["true"] };
@@ -46,9 +46,11 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync() => await _plugin.DisposeAsync();
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public async ValueTask DisposeAsync()
+    {
+        await _plugin.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
 
     [Theory]
     [InlineData(0, ErrorCode.None)]
