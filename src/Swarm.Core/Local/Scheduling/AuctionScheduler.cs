@@ -185,10 +185,10 @@ internal sealed class AuctionScheduler(
     }
 
     // Whether the bids already sent suffice. Many short runs end between two decisions, and the cores that they free do
-    // not matter while most of the offered budget is unused.
+    // not matter while most of the offered budget is unused. They do if long work, which may need them all, is next.
     private bool AreSentBidsCurrent(bool acceptsWork, Instant now)
     {
-        if (!bids.AreRunsBrief || !acceptsWork || state.Policy.BindsEarly
+        if (!bids.AreRunsBrief || bids.WasNextWorkLong || !acceptsWork || state.Policy.BindsEarly
             || _readyAnswered != state.Ledger.Ready.Revision)
         {
             return false;

@@ -62,6 +62,9 @@ internal sealed class BidBuilder(
     /// <summary>Whether the mean run time is within the prefetch time.</summary>
     internal bool AreRunsBrief => runs.AreRunsBrief && !HasWorkers;
 
+    /// <summary>Whether the last bids offered only free cores, because long work was next.</summary>
+    internal bool WasNextWorkLong => _next.Work.IsLong;
+
     /// <summary>Whether this agent bids for all ready work, as in a small swarm.</summary>
     internal bool BidsForAll => _biddable.IsAll;
 
