@@ -40,9 +40,9 @@ internal static class ChunkedCopy
     }
 
     /// <summary>Copies the content from an offset on, to a file that ends at that offset.</summary>
-    internal static Task CopyRestAsync(
+    internal static async Task CopyRestAsync(
         SafeFileHandle from, SafeFileHandle to, long offset, CancellationToken cancellationToken) =>
-        Task.Run(() => CopyRest(from, to, offset, cancellationToken), cancellationToken);
+        await Task.Run(() => CopyRest(from, to, offset, cancellationToken), cancellationToken);
 
     private static void CopyRest(SafeFileHandle from, SafeFileHandle to, long offset, CancellationToken token)
     {

@@ -50,6 +50,13 @@ internal sealed class ManifestFetcher(
     {
         await using Stream source = Open(file.Digest);
         await using FileStream copy = new(target, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
+
+        // Those who may not read it may not write it either.
+        if (ContentModes.MaskOf(source) is not 0 and int mask)
+        {
+            FileCalls.SetMode(target, (ushort)((int)File.GetUnixFileMode(copy.SafeFileHandle) & ~(mask | (mask >> 1))));
+        }
+
         if (source is not FileStream stored || !FileCalls.TryClone(stored.SafeFileHandle, copy.SafeFileHandle))
         {
             await source.CopyToAsync(copy, cancellationToken);
