@@ -33,7 +33,7 @@ internal static class Libc
 
     private const long PidFdOpenNumber = 434;
     private const int GetDescriptorFlags = 1;
-    private const int SetFlags = 4;
+    internal const int SetFlags = 4;
 
     /// <summary>Creates a close-on-exec pipe with a non-blocking read end.</summary>
     internal static (int Read, int Write) OpenPipe()

@@ -17,9 +17,15 @@ internal static class LiveFile
         // Opening a device can have an effect, so the file is identified first.
         using SafeFileHandle found = Open(realPath, Libc.PathOnly, realPath);
         string link = $"/proc/self/fd/{found.DangerousGetHandle()}";
-        return FileCalls.RealPath(link) == realPath && FileCalls.Stat(link, follow: true) is { IsFile: true }
-            ? Open(link, Libc.ReadOnly | Libc.NonBlocking, realPath)
-            : throw new IOException($"'{Printable.Of(realPath)}' was replaced while it was read");
+        if (FileCalls.RealPath(link) != realPath || FileCalls.Stat(link, follow: true) is not { IsFile: true })
+        {
+            throw new IOException($"'{Printable.Of(realPath)}' was replaced while it was read");
+        }
+
+        // The call must not wait for a lease. The flag then goes, because with it .NET ignores the offset of a read.
+        SafeFileHandle file = Open(link, Libc.ReadOnly | Libc.NonBlocking, realPath);
+        _ = Libc.Fcntl((int)file.DangerousGetHandle(), Libc.SetFlags, 0);
+        return file;
     }
 
     /// <summary>Fills a buffer, unless the file is too short or its file system would have to read the disk.</summary>
