@@ -185,6 +185,7 @@ internal sealed class Recipe
     private static string SortKeyOf(object? value, int depth) => value is null ? "" : Shape.Of(value.GetType()) switch
     {
         { Scalar: { } scalar } => scalar.TextOf(value),
+        _ when value is System.Numerics.BigInteger number => number.ToString("X", null),
         { HasStandIn: false } shape when depth > 0 => string.Join('\0', shape.Fields
             .Select(one => one.Info.GetValue(value)).Concat((value as IList)?.Cast<object?>().Take(SortItems) ?? [])
             .Select(part => SortKeyOf(part, depth - 1))),

@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Globalization;
+using System.Numerics;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -28,6 +30,7 @@ internal static class StandIns
         nameof(StringComparer) => typeof(TextOrder),
         nameof(StringBuilder) => typeof(Builder),
         nameof(Regex) => typeof(Expression),
+        nameof(BigInteger) => typeof(Integer),
         nameof(BitArray) => typeof(Bits),
         nameof(TimeZoneInfo) => typeof(Zone),
         nameof(DBNull) => typeof(NoValue),
@@ -128,6 +131,29 @@ internal static class StandIns
         internal bool[] Values { get; } = [.. bits.Cast<bool>()];
 
         public object Restore() => new BitArray(Values);
+    }
+
+    // Stored values have the fields that the type had in .NET 10: a small number alone, or a sign and 32-bit digits.
+    private readonly struct Integer : IStandIn
+    {
+        private readonly int _sign;
+        private readonly uint[]? _bits;
+
+        public Integer(BigInteger number)
+        {
+            BigInteger magnitude = BigInteger.Abs(number);
+            if (magnitude <= int.MaxValue)
+            {
+                _sign = (int)number;
+                return;
+            }
+
+            (_sign, _bits) = (number.Sign, new uint[(magnitude.GetByteCount(isUnsigned: true) + 3) / sizeof(uint)]);
+            magnitude.TryWriteBytes(MemoryMarshal.AsBytes(_bits.AsSpan()), out _, isUnsigned: true);
+        }
+
+        public object Restore() =>
+            _bits is null ? _sign : _sign * new BigInteger(MemoryMarshal.AsBytes(_bits.AsSpan()), isUnsigned: true);
     }
 
     // Conversions give a local or a universal time only for these two objects.

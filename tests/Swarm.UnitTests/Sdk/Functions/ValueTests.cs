@@ -43,6 +43,18 @@ public sealed class ValueTests : IDisposable
         Assert.Null(Send<int?>(null));
     }
 
+    [Theory]
+    [InlineData("-2147483647", """{"_sign":-2147483647,"_bits":null}""")]
+    [InlineData("-2147483648", """{"_sign":-1,"_bits":[2147483648]}""")]
+    [InlineData("55340232229718589441", """{"_sign":1,"_bits":[1,2,3]}""")]
+    public void A_big_integer_has_the_form_that_release_0_4_stored(string digits, string stored)
+    {
+        BigInteger number = BigInteger.Parse(digits);
+
+        Assert.Equal(number, Send(number));
+        Assert.Equal(stored, File.ReadAllText(Path.Combine(_folder, ValueFiles.Value)).TrimEnd());
+    }
+
     [Fact]
     public void Flags_that_differ_only_in_case_stay_apart()
     {
