@@ -104,6 +104,11 @@ internal sealed class YamlSettings(string file)
                     string word = (name as YamlScalarNode)?.Value
                         ?? throw new HostConfigurationException(
                             $"{file}:{name.Start.Line}: a key must be a plain name.");
+                    if (word.Length == 0)
+                    {
+                        throw new HostConfigurationException($"{PlaceOf(name)}: a ':' has no key. Add the key.");
+                    }
+
                     if (word != "<<" && value is YamlScalarNode written)
                     {
                         // An empty value has the position of whatever follows it.
