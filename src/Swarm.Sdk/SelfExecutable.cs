@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Swarm.Sdk;
 
 /// <summary>Finds the command that starts the running <c>swarm</c> again.</summary>
@@ -11,7 +13,11 @@ internal static class SelfExecutable
     {
         "dotnet" => [Environment.ProcessPath!, "exec", Path.Combine(AppContext.BaseDirectory, "swarm.dll")],
         ManagedName or null => [Path.Combine(AppContext.BaseDirectory, "swarm")],
-        _ => [Environment.ProcessPath!],
+        _ when Assembly.GetEntryAssembly()?.GetName().Name is null or "swarm" or "swarm-native" =>
+            [Environment.ProcessPath!],
+
+        // Another program has the command as a library.
+        _ => [Path.Combine(AppContext.BaseDirectory, "swarm")],
     };
 
     /// <summary>The same for work that needs .NET, which the native program would only hand over.</summary>
