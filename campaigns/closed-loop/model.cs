@@ -1,7 +1,9 @@
 /// <summary>A place on the sample, with its signal once it is measured.</summary>
 internal sealed record Spot(double X, double Y, double Signal = 0)
 {
-    internal double DistanceTo(Spot other) => double.Hypot(X - other.X, Y - other.Y);
+    // Unlike Hypot, these operations round alike on every version of .NET, and so break ties alike.
+    internal double DistanceTo(Spot other) =>
+        Math.Sqrt(((X - other.X) * (X - other.X)) + ((Y - other.Y) * (Y - other.Y)));
 }
 
 /// <summary>What is known of the sample: each place is taken to be like the nearest measured one.</summary>
