@@ -119,7 +119,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
         (await Home.RunAsync("agent", "start", "--name", "eve", "--port", "0", "--join", a.Endpoint))
             .AssertRefused(HostConfiguration, "certificate of agent a was not issued by this swarm's authority");
-        await a.WaitForLogAsync("certificate of agent eve was not issued by this swarm's authority");
+        await a.WaitForLogAsync("may have refused this agent's certificate); if it is an agent, its log says why");
 
         X509Certificate2Collection old = HostileMember.ReadCertificates(Home.StateOf("old"));
         await Until.HoldsAsync(

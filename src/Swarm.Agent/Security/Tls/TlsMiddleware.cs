@@ -92,7 +92,7 @@ internal static class TlsMiddleware
         return state is not null;
     }
 
-    // A caller that rejects our certificate just disconnects, and logs the reason only on its own side.
+    // A caller that rejects our certificate disconnects before it sends its own, and only it knows the reason.
     private static async Task TrackConnectionAsync(ConnectionDelegate next, ConnectionContext connection, ILogger log)
     {
         ConnectionAuthState state = new();
@@ -108,8 +108,8 @@ internal static class TlsMiddleware
 
         if (!state.HasRequests)
         {
-            string caller =
-                state.Verdict is { } presented ? presented.Reason ?? presented.Who!.ToString() : "it is not secured";
+            string caller = state.Verdict is { } presented ? presented.Reason ?? presented.Who!.ToString()
+                : "it has not finished the TLS handshake, and may have refused this agent's certificate";
             Log.CallerLeft(log, $"{connection.RemoteEndPoint}", caller);
         }
     }
