@@ -35,13 +35,14 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
         ServerCallContext context,
         ClientStreamingServerMethod<TRequest, TResponse> continuation)
     {
+        Requests<TRequest> requests = new(requestStream);
         try
         {
-            return await continuation(requestStream, context);
+            return await continuation(requests, context);
         }
         catch (Exception failure)
         {
-            throw Translate(failure, context);
+            throw Translate(failure, context, requests.IsReset);
         }
     }
 
@@ -69,13 +70,14 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation)
     {
+        Requests<TRequest> requests = new(requestStream);
         try
         {
-            await continuation(requestStream, responseStream, context);
+            await continuation(requests, responseStream, context);
         }
         catch (Exception failure)
         {
-            throw Translate(failure, context);
+            throw Translate(failure, context, requests.IsReset);
         }
     }
 
@@ -92,7 +94,7 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
             ? new Status(StatusCode.Internal, failure.Message)
         : null;
 
-    private RpcException Translate(Exception failure, ServerCallContext context)
+    private RpcException Translate(Exception failure, ServerCallContext context, bool isReset = false)
     {
         if (failure is RpcException chosen)
         {
@@ -111,7 +113,7 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
 
         // The library sets this status when the deadline passes, before it cancels the token.
         bool isLate = context.Status.StatusCode == StatusCode.DeadlineExceeded;
-        bool isOver = isLate || context.GetHttpContext().RequestAborted.IsCancellationRequested;
+        bool isOver = isLate || isReset || context.GetHttpContext().RequestAborted.IsCancellationRequested;
 
         // Reading from a call that is over throws IOException, and writing to it InvalidOperationException.
         if (failure is OperationCanceledException or BadHttpRequestException
@@ -142,5 +144,26 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
         }
 
         return detail;
+    }
+
+    // When a client resets its call, Kestrel fails the read before it cancels RequestAborted.
+    private sealed class Requests<T>(IAsyncStreamReader<T> stream) : IAsyncStreamReader<T>
+    {
+        public T Current => stream.Current;
+
+        internal bool IsReset { get; private set; }
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await stream.MoveNext(cancellationToken);
+            }
+            catch (IOException)
+            {
+                IsReset = true;
+                throw;
+            }
+        }
     }
 }
