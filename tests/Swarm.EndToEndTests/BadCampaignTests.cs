@@ -57,7 +57,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task An_oversize_campaign_is_refused()
     {
         TestSwarm swarm = await solo.UseAsync();

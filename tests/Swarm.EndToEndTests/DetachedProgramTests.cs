@@ -81,7 +81,6 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
     }
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
-    [Trait("Run", "CI")]
     public async Task In_a_sandbox_it_reaches_only_its_campaign_and_stays_within_its_bounds()
     {
         await using SharedFacility facility = await SharedFacility.StartAsync();

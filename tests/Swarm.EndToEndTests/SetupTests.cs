@@ -5,10 +5,10 @@ namespace Swarm.EndToEndTests;
 
 /// <summary><c>swarm init</c>, <c>invite</c> and <c>join</c> on loopback.</summary>
 [Trait("Tier", "Full")]
-[Trait("Run", "CI")]
 public sealed class SetupTests
 {
     [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
     public async Task An_ordinary_host_joins_once_and_starts_again_without_flags()
     {
         await using TestHome first = new();

@@ -28,7 +28,6 @@ public sealed class ShutdownSignalTests(TestPrograms programs, ITestOutputHelper
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_program_of_a_worker_that_then_exits_with_0_runs_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);

@@ -84,7 +84,6 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task After_an_interrupt_every_view_says_how_to_continue_and_another_path_is_stopped()
     {
         TestSwarm swarm = await solo.UseAsync();
