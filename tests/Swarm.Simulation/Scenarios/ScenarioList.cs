@@ -193,16 +193,16 @@ internal static class ScenarioList
         Expects = [("the cores do not wait for decisions", runs => runs.Max(run => run.Value.Start) < 1.1)],
     };
 
-    // Two of a hundred brief activities take 20 s, which nothing predicts.
+    // Two brief activities take 20 s, which nothing predicts. Enough follow for their agents to prefetch some.
     private static Scenario BehindLong(string name, bool hasOwnNames) => new(
         name,
         [Agent(1), Agent(1), Agent(1)],
         [
             (0, Campaign(
-                "a", [.. Many(100, Undeclared("x")).Select(one => one with { Step = hasOwnNames ? one.Name : "x" })])),
+                "a", [.. Many(300, Undeclared("x")).Select(one => one with { Step = hasOwnNames ? one.Name : "x" })])),
         ])
     {
-        Undeclared = spec => (spec.Name is "x60" or "x61" ? 20_000_000 : 12_000, 0),
+        Undeclared = spec => (spec.Name is "x150" or "x200" ? 20_000_000 : 5_000, 0),
         Expects = [("nothing waits for a long activity", runs => runs.Max(run => run.Value.Start) < 4)],
     };
 
