@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
@@ -31,6 +32,12 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
     private const string Build = $"""
         set -e; mkdir -p r/bin; mpicc.mpich sum.c -o r/bin/sum
         for f in $(ldd r/bin/sum | grep -o '/[^ ]*'); do mkdir -p r$(dirname $f); cp -L $f r$f; done
+        {PrivatePodman.SmallImage}
+        """;
+
+    private const string BuildLauncher = $"""
+        set -e; mkdir -p r/bin; cp -L "$(command -v mpiexec.mpich)" r/bin
+        for f in $(ldd r/bin/mpiexec.mpich | grep -o '/[^ ]*'); do mkdir -p r$(dirname $f); cp -L $f r$f; done
         {PrivatePodman.SmallImage}
         """;
 
@@ -94,6 +101,34 @@ public sealed class MpiTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassF
         await CheckAsync(Job("./sum", ("sandbox", "yes")).Reads("alpha://sum"), [], ["srun --mpi=pmix", OpenMpiRun]);
         ActivitySpec inside = Job("", ("sandbox", "yes")).Reads("alpha://sum");
         await CheckAsync(inside with { Arguments = ["sh", "-c", $"{OpenMpiRun} ./sum"] }, [""], []);
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "mpiexec.mpich", "bwrap", "apptainer", "podman", "runc")]
+    public async Task An_mpiexec_that_cannot_reach_its_launcher_fails_with_the_remedy_instead_of_waiting()
+    {
+        using TempFolder folder = new();
+        await PrivatePodman.MakeAsync(folder, BuildLauncher, folder.Below("mpi.tar"));
+        string[] launch = ["mpiexec.mpich", "-launcher", "slurm", "-n", "2", "true"];
+
+        ActivityOutcome[] outcomes = await Task.WhenAll(
+            _site.Start(Orders.Single(Orders.Spec("slurm", launch, "x", ("sandbox", "yes")))),
+            _site.Start(Orders.Single(Orders.Spec("shell", launch, "x", ("sandbox", "yes")))),
+            InContainerAsync("beta", LocalApptainer.Options),
+            InContainerAsync("gamma", PrivatePodman.OptionsIn(folder)));
+
+        Assert.All(outcomes.Select(Assert.IsType<ActivityOutcome.Failed>), failed =>
+        {
+            Assert.Contains($"{MessageLayout.Hint}{HydraGuard.Remedy}", failed.Message, StringComparison.Ordinal);
+            Assert.Equal(StatusCause.ParallelLaunch, failed.Facts.Cause);
+        });
+
+        Task<ActivityOutcome> InContainerAsync(string agent, ExecutionOptions options)
+        {
+            TestSite site = _net.Add(agent, options);
+            File.Copy(folder.Below("mpi.tar"), Path.Combine(site.Root, "mpi.tar"));
+            return site.Start(Orders.Single(
+                Orders.Spec("slurm", launch, "x", ("container", $"{agent}://mpi.tar")).Reads($"{agent}://mpi.tar")));
+        }
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "srun", "mpirun.mpich", "mpirun.openmpi")]

@@ -14,6 +14,7 @@ public sealed class LauncherGuardTests
     [InlineData("srun -n 2 solver")]
     [InlineData("srun solver >/dev/null 2>&1 & wait")]
     [InlineData("PATH= ./srun solver || true")]
+    [InlineData("srun solver; exec sleep infinity")]
     public async Task Srun_fails_the_step_whatever_its_script_does_with_the_exit_code(string line)
     {
         SwarmException refusal = await Assert.ThrowsAsync<SwarmException>(() => RunAsync(line));
@@ -42,11 +43,13 @@ public sealed class LauncherGuardTests
 
         Assert.Equal(shown, Path.GetDirectoryName(variables["HYDRA_HOST_FILE"]));
         Assert.Equal("localhost:3\n", File.ReadAllText(variables["HYDRA_HOST_FILE"]));
+        Assert.Equal(shown, Path.GetDirectoryName(variables["HYDRA_LAUNCHER_EXEC"]));
         Assert.Equal("3", variables["OMPI_MCA_orte_set_default_slots"]);
     }
 
     [Fact]
-    public void A_worker_outside_a_job_has_no_guard() => Assert.Null(LauncherGuard.Of("/", _ => null));
+    public void A_worker_outside_a_job_has_no_guard() =>
+        Assert.Null(LauncherGuard.Of("/", _ => null, TimeProvider.System));
 
     private static async Task<string> RunAsync(string line)
     {
@@ -61,10 +64,11 @@ public sealed class LauncherGuardTests
             WorkingDirectory = site,
             Environment = new Dictionary<string, string> { ["PATH"] = $"{site}:/usr/bin:/bin" },
         };
-        return (await LauncherGuard.Of(folder.Below("worker"), _ => "7")!.RunAsync(step, 3, StartAsync)).OutputTail;
+        LauncherGuard guard = LauncherGuard.Of(folder.Below("worker"), _ => "7", TimeProvider.System)!;
+        return (await guard.RunAsync(step, 3, StartAsync, CancellationToken.None)).OutputTail;
     }
 
-    private static async ValueTask<ProcessResult> StartAsync(ProcessSpec step)
+    private static async ValueTask<ProcessResult> StartAsync(ProcessSpec step, CancellationToken cancellationToken)
     {
         ProcessStartInfo start = new(step.FileName, step.Arguments)
         {
@@ -78,8 +82,10 @@ public sealed class LauncherGuardTests
         }
 
         using Process process = Process.Start(start)!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        await using CancellationTokenRegistration kill = cancellationToken.Register(process.Kill);
+        string output = await process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        await process.WaitForExitAsync(CancellationToken.None);
+        cancellationToken.ThrowIfCancellationRequested();
         return new ProcessResult(ProcessEnd.Exited, process.ExitCode, output, "");
     }
 }

@@ -78,6 +78,12 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
             return (null, environment);
         }
 
+        // The job's own launcher runs outside, and must keep its way of starting ranks.
+        if ((_container is not null || IsSandboxed) && !MpiRanks.HasLauncher(Workspace.Order.Spec))
+        {
+            environment = HydraGuard.AddTo(environment, Workspace.Root);
+        }
+
         (string script, IReadOnlyDictionary<string, string> seen) = _container is { } container
             ? container.ScriptOf(environment)
             : IsSandboxed ? Sandbox.ScriptOf(environment, setup.Hidden, Workspace, setup.SandboxMounts, Options)

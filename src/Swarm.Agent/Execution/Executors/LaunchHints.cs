@@ -48,6 +48,11 @@ internal static class LaunchHints
     /// <summary>The hint for an activity's standard error; null if that shows no such failure.</summary>
     internal static string? For(ActivitySpec spec, bool isSandboxed, string error)
     {
+        if (BatchText.ContainsAny(error, HydraGuard.Remedy))
+        {
+            return HydraGuard.Remedy;
+        }
+
         // The srun of a launcher is outside the sandbox, and reports each task that fails.
         bool hasLauncher = MpiRanks.HasLauncher(spec);
         if (isSandboxed && !hasLauncher && BatchText.ContainsAny(error, "srun: error: ", "srun: fatal: "))

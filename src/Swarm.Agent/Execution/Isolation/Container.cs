@@ -51,7 +51,8 @@ internal abstract class Container(
     /// <summary>The mounts of the host's folders and of read-only inputs, as both runtimes describe them.</summary>
     protected IEnumerable<string> Mounts => HostMounts.Of(Workspace.Order.Spec)
         .Concat(BundledRuntime.FoldersFor(Workspace.Order.Spec).Select(folder => $"{folder}:{folder}:ro"))
-        .Concat(inputs.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro"));
+        .Concat(inputs.Mounts.Concat(HydraGuard.MountsOf(Workspace))
+            .Select(mount => $"{mount.Source}:{mount.Target}:ro"));
 
     /// <summary>
     /// Whether the container runs outside the starter's process tree, so that the starter cannot limit it.

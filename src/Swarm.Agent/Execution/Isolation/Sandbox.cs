@@ -83,7 +83,9 @@ internal static class Sandbox
         }
 
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            TrailingArguments(process.Environment, process.WorkingDirectory, workspace, mounts, options);
+            TrailingArguments(
+                HydraGuard.AddTo(process.Environment, workspace.Root), process.WorkingDirectory, workspace, mounts,
+                options);
 
         // The workspace root holds the agent's recovery records, which a program must not forge.
         arguments.AddRange(["--ro-bind", workspace.Root, workspace.Root]);
@@ -114,7 +116,8 @@ internal static class Sandbox
     {
         string program = JobEnclosure.Quote(ProgramFinder.FindOwn(Program, options));
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            TrailingArguments(variables, workspace.WorkingDir, workspace, mounts, options);
+            TrailingArguments(
+                variables, workspace.WorkingDir, workspace, mounts.Concat(HydraGuard.MountsOf(workspace)), options);
 
         // Only the target machine knows which paths exist. Arguments are prepended, hence the reverse order. Bubblewrap
         // must ignore the job's signals, or it would exit at once with the program in it.

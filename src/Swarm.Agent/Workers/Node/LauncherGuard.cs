@@ -11,7 +11,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <remarks><c>srun</c> itself runs the check, as its prolog, so it does not matter how a script finds it.</remarks>
 /// <param name="folder">A folder for its files.</param>
 /// <param name="job">The id of the worker's job.</param>
-internal sealed class LauncherGuard(string folder, string job)
+internal sealed class LauncherGuard(string folder, string job, TimeProvider time)
 {
     internal const string Remedy =
         "it calls srun, which cannot keep to one step's share of a worker's job; make the step a batch job with "
@@ -20,6 +20,7 @@ internal sealed class LauncherGuard(string folder, string job)
     // Names the file that the prolog creates. A script may hide an exit code, as in 'srun a & wait'.
     private const string MarkVariable = "SWARM_SRUN_MARK";
 
+    private static readonly TimeSpan s_markInterval = TimeSpan.FromSeconds(2);
     private static readonly Lock s_writing = new();
 
     // srun starts its tasks whatever its prolog returns, and also after SIGTERM. A step may get a job of its own with
@@ -34,23 +35,45 @@ internal sealed class LauncherGuard(string folder, string job)
         """;
 
     /// <summary>The guard of a worker; null outside a Slurm job.</summary>
-    internal static LauncherGuard? Of(string folder, Func<string, string?> variable) =>
-        variable("SLURM_JOB_ID") is { Length: > 0 } id ? new(Path.Combine(folder, "launchers"), id) : null;
+    internal static LauncherGuard? Of(string folder, Func<string, string?> variable, TimeProvider time) =>
+        variable("SLURM_JOB_ID") is { Length: > 0 } id ? new(Path.Combine(folder, "launchers"), id, time) : null;
 
-    /// <summary>Runs a program of a step that has some cores.</summary>
+    /// <summary>Runs a program of a step that has some cores, and ends it if it calls <c>srun</c>.</summary>
     /// <exception cref="SwarmException">The program has called <c>srun</c>, or the disk is full.</exception>
     internal async ValueTask<ProcessResult> RunAsync(
-        ProcessSpec process, int cores, Func<ProcessSpec, ValueTask<ProcessResult>> run)
+        ProcessSpec process,
+        int cores,
+        Func<ProcessSpec, CancellationToken, ValueTask<ProcessResult>> run,
+        CancellationToken cancellationToken)
     {
         string mark = Path.Combine(folder, $"refused-{Guid.NewGuid():N}");
-        ProcessResult result = await run(process with { Environment = VariablesOf(process, cores, mark) });
-        if (!File.Exists(mark))
+        process = process with { Environment = VariablesOf(process, cores, mark) };
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
         {
-            return result;
+            // The caller of srun may wait for its tasks for ever, as MPICH's mpiexec does.
+            await using ITimer watch = time.CreateTimer(_ => StopIfMarked(), null, s_markInterval, s_markInterval);
+            ProcessResult result = await run(process, stop.Token);
+            if (!File.Exists(mark))
+            {
+                return result;
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && File.Exists(mark))
+        {
+            // The watch has ended the program.
         }
 
         File.Delete(mark);
         throw new SwarmException(ErrorCode.CannotStart, Remedy);
+
+        void StopIfMarked()
+        {
+            if (File.Exists(mark))
+            {
+                stop.Cancel();
+            }
+        }
     }
 
     /// <summary>Gives the slots to a program in a sandbox or container, which cannot reach Slurm.</summary>
@@ -77,7 +100,7 @@ internal sealed class LauncherGuard(string folder, string job)
             throw DiskFailure.Of(failure, hosts);
         }
 
-        return process with { Environment = WithSlots(process, cores, hosts) };
+        return process with { Environment = HydraGuard.AddTo(WithSlots(process, cores, hosts), shown) };
     }
 
     private static string HostsOf(int cores) => $"localhost:{cores}\n";

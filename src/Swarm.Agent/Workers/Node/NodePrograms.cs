@@ -188,7 +188,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
             int cores = Math.Max(1, (int)spec.Resources.Cores);
             return programs.IsSandboxed || EnvironmentOptions.HasContainer(spec)
                 ? await Run(LauncherGuard.ForIsolated(ProcessOf(order), cores, workspace.Root))
-                : await guard.RunAsync(ProcessOf(order), cores, Run);
+                : await guard.RunAsync(ProcessOf(order), cores, programs.RunAsync, any.Token);
         }
         catch (OperationCanceledException) when (node.Leaving.IsCancellationRequested)
         {

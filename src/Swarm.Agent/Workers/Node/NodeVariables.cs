@@ -9,7 +9,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <summary>Chooses what programs inherit from their worker: the listed variables and modules of a batch job.</summary>
 /// <param name="folder">The worker's own folder.</param>
 /// <param name="worker">The worker's name.</param>
-internal sealed class NodeVariables(ExecutionOptions options, string folder, string worker)
+internal sealed class NodeVariables(ExecutionOptions options, string folder, string worker, TimeProvider time)
 {
     private static readonly Lock s_writing = new();
 
@@ -18,7 +18,7 @@ internal sealed class NodeVariables(ExecutionOptions options, string folder, str
     private readonly string? _moduleCommand = JobEnvironment.ModuleCommandOf(options);
 
     /// <summary>Null if the worker is in no Slurm job.</summary>
-    internal LauncherGuard? Launchers { get; } = LauncherGuard.Of(folder, Environment.GetEnvironmentVariable);
+    internal LauncherGuard? Launchers { get; } = LauncherGuard.Of(folder, Environment.GetEnvironmentVariable, time);
 
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal Dictionary<string, string> Of(ActivitySpec spec, bool isSandboxed)

@@ -257,7 +257,7 @@ public sealed class WorkerProcess : IDisposable
         new AgentFolders(welcome.Root),
         isShared ? null : _folder.Folders,
         _cache,
-        new NodeVariables(runner.Options, _folder.Folders.Own, _name),
+        new NodeVariables(runner.Options, _folder.Folders.Own, _name, _time),
         [
             Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
             .. Sandbox.AccountFolders(),
