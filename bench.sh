@@ -6,7 +6,7 @@
 #   ./bench.sh activities|archive|distance|objectives|selection|sites|workers --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|kill|sites] [--json FILE]
-#                                   N agents, not 30, join at once, lose a quarter, or span sites (docs/operators/lab.md)
+#                                   N agents, not 30, join at once, lose a quarter, or span sites
 #   ./bench.sh overlay [--data FOLDER] [--json FILE]
 #                                   also on the measured latencies of a folder (docs/design/overlay.md)
 #   ./bench.sh faults [--seeds N] [--only NAME,...] [--jobs N] [--within SECONDS] [--again] [--json FILE]

@@ -1,4 +1,4 @@
-# Three agents with a replicated log (docs/operators/replication.md).
+# Three agents with a replicated log (docs/operators/backup.md).
 #
 #   docker compose up --detach
 #   docker compose run --rm --no-deps operator pool status --agent a:7411

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lives through two years of the swarm of docs/operators/manual-setup.md, on a clock shifted for its own processes
+# Lives through two years of the swarm of docs/reference/manual-setup.md, on a clock shifted for its own processes
 # only. It needs root for a small disk, gcc, and the git history, from which it builds release 0.2.0 once.
 #
 #   tests/two-years.sh
@@ -78,7 +78,7 @@ export SWARM_POOL__RETENTION=30.00:00:00
 
 # The tutorial, up to the replication of the log.
 eval "$(awk '/^```/ { on = $0 == "```sh"; next } on { print } on && /pool replicate/ { exit }' \
-  "$repository/docs/operators/manual-setup.md")"
+  "$repository/docs/reference/manual-setup.md")"
 export SWARM_AGENT=hpc
 say "the tutorial ran with $(swarm --version)"
 

@@ -1,5 +1,5 @@
 #cloud-config
-# A virtual machine that runs one worker, and then powers itself off (docs/operators/workers.md).
+# A virtual machine that runs one worker, and then powers itself off (docs/reference/workers.md).
 # Its image needs /opt/swarm/swarm-worker from the tarball, and the programs that your activities run.
 # No real cloud was tried.
 users:

@@ -61,7 +61,7 @@ public sealed partial class ExternalBrokerTests(TestPrograms programs, ITestOutp
     private static string Configuration(TestHome home, int port)
     {
         string manual =
-            File.ReadAllText(Path.Combine(SwarmBinary.Repository, "docs", "operators", "external-broker.md"));
+            File.ReadAllText(Path.Combine(SwarmBinary.Repository, "docs", "reference", "broker.md"));
         string user = UserInManual().Match(manual).Value;
         string[] granted =
         [

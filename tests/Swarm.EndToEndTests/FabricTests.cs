@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The recipe of docs/operators/fabric.md, on namespaces of a slice's shape.</summary>
+/// <summary>The FABRIC recipe of docs/reference/experiments.md, on namespaces of a slice's shape.</summary>
 [Trait("Tier", "Full")]
 [Trait("User", "Root")]
 public sealed class FabricTests

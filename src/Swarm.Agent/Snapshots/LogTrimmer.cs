@@ -66,7 +66,7 @@ internal sealed class LogTrimmer(
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                "its streams were created with deny_purge; see \"Trim the log\" in docs/operators/checkpoints.md");
+                "its streams were created with deny_purge; see \"Trim the log\" in docs/reference/broker.md");
         }
 
         HashSet<Digest> needed = await FindPartsAsync(target, cancellationToken) ?? throw new SwarmException(

@@ -65,7 +65,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Replaces the loss rules (docs/operators/lab.md).</summary>
+    /// <summary>Replaces the loss rules (docs/reference/experiments.md).</summary>
     internal void SetLossRules(params IReadOnlyList<string> rules) =>
         File.WriteAllLines(Path.Combine(_folder, "state", "swarm", ".lab", "losses"), rules);
 

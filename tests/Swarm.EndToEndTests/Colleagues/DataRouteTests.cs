@@ -11,7 +11,7 @@ namespace Swarm.EndToEndTests.Colleagues;
 
 /// <summary>
 /// Every route to data, taken by two colleagues and an operator. Each secret is a word, and a user has reached it if
-/// the word is in anything that the route gave them. The table is that of docs/operators/authorisation.md.
+/// the word is in anything that the route gave them. docs/reference/authorisation.md has the rules.
 /// </summary>
 [Trait("Tier", "Full")]
 [Trait("Run", "CI")]

@@ -9,7 +9,7 @@ public sealed class NetworkTutorialTests
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
     public Task Three_agents_step_by_step() => Tutorial.FollowAsync(
-        "../operators/manual-setup",
+        "../reference/manual-setup",
         new KeyValuePair<string, string?>(
             "PATH",
             $"{SwarmBinary.Folder}:{Path.GetDirectoryName(Replicas.Server)}:"

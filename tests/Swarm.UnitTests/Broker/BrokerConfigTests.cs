@@ -127,7 +127,7 @@ public sealed class BrokerConfigTests : IDisposable
     public void The_docs_list_the_same_permissions_as_the_managed_broker_grants()
     {
         AgentId hpc = AgentId.Parse("hpc");
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "operators", "external-broker.md"));
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "reference", "broker.md"));
 
         Assert.All(
             BrokerPermissions.Publish(new LogSubjects("main"), hpc)

@@ -5,7 +5,7 @@ namespace Swarm.Agent.Storage.Ownership;
 
 /// <summary>
 /// Decides what a <see cref="CampaignOwner.IsConfined"/> user may do with files, for one listing or publication
-/// (docs/operators/authorisation.md#colleagues). It is not thread-safe.
+/// (docs/reference/authorisation.md#colleagues). It is not thread-safe.
 /// </summary>
 /// <param name="user">The user.</param>
 /// <param name="owners">Who published each file.</param>
