@@ -5,7 +5,7 @@ public sealed record HttpOptions
 {
     /// <summary>
     /// The proxy, as <c>http://host:port</c>. Default: the agent's variables <c>https_proxy</c>, <c>http_proxy</c>,
-    /// <c>all_proxy</c> and <c>no_proxy</c>.
+    /// <c>all_proxy</c> and <c>no_proxy</c>. It also serves S3 and Globus.
     /// </summary>
     public string? Proxy { get; init; }
 

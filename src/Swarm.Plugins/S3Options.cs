@@ -27,12 +27,17 @@ public sealed record S3Options
     /// <summary>The file with the secret key, readable by its owner only. Default none.</summary>
     public string? SecretKeyFile { get; init; }
 
-    /// <summary>The file with the session token of temporary credentials. Default none.</summary>
+    /// <summary>
+    /// The file with the session token of temporary credentials. Default none. The files of keys and tokens are read
+    /// for each request, but a new access key id needs a restart of the agent.
+    /// </summary>
     public string? SessionTokenFile { get; init; }
 
     /// <summary>
     /// Whether to use the AWS SDK's own search for credentials instead of a key: environment variables, profiles and
-    /// the instance metadata service. Default false.
+    /// the instance metadata service. Default false. Select a profile with the agent's <c>AWS_PROFILE</c>. To assume a
+    /// role, the SDK contacts AWS's token service through the proxy of the agent's variables. Web identities and single
+    /// sign-on are untested.
     /// </summary>
     public bool AmbientCredentials { get; init; }
 

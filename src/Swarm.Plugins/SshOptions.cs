@@ -5,7 +5,9 @@ public sealed record SshOptions
 {
     /// <summary>
     /// The private key, which must have no passphrase and no spaces in its path. Default: the keys and the ssh agent of
-    /// the user who runs this agent. A dedicated key can be revoked separately, but is one more key to manage.
+    /// the user who runs this agent. A dedicated key can be revoked separately, but is one more key to manage. With a
+    /// key that is restricted to <c>rrsync</c>, transfers wait for each other unless that command has <c>-no-lock</c>
+    /// or <c>-ro</c>.
     /// </summary>
     public string? KeyFile { get; init; }
 

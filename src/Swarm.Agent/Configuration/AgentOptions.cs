@@ -26,11 +26,16 @@ public sealed record AgentOptions
 
     /// <summary>
     /// The IPv4 or IPv6 address on which the agent accepts TLS connections from peers; '::' is all of both kinds.
-    /// Default 127.0.0.1. Listening beyond loopback requires an operator's CA ('swarm ca init').
+    /// Default 127.0.0.1, or all addresses after 'swarm init' or 'swarm join'. Listening beyond loopback requires an
+    /// operator's CA ('swarm ca init').
     /// </summary>
     public string Listen { get; init; } = "127.0.0.1";
 
-    /// <summary>The port for peer connections; 0 picks a free one and reuses it after restarts. Default 7411.</summary>
+    /// <summary>
+    /// The port for peer connections; 0 picks a free one and reuses it after restarts. Default 7411. 'swarm init' and
+    /// 'swarm join' use the next three ports for the log. A port below 1024 needs root, or
+    /// <c>AmbientCapabilities=CAP_NET_BIND_SERVICE</c> in a system unit.
+    /// </summary>
     public int Port { get; init; } = 7411;
 
     /// <summary>
@@ -54,13 +59,14 @@ public sealed record AgentOptions
 
     /// <summary>
     /// Members of the swarm to join, as <c>host:port</c>; the first that responds is used. Default: none, which founds
-    /// a swarm.
+    /// a swarm. An agent remembers the members, so it needs this only for its first start.
     /// </summary>
     public IReadOnlyList<string> Join { get; init; } = [];
 
     /// <summary>
     /// The owner-only file with the shared secret of a swarm that has no operator's CA. It allows enrolment on
-    /// loopback. Default: generated in the state folder.
+    /// loopback. Default: generated in the state folder. To change the secret, stop all agents, replace the file
+    /// everywhere and start them again.
     /// </summary>
     public string? SecretFile { get; init; }
 
@@ -87,7 +93,10 @@ public sealed record AgentOptions
     /// <summary>The total memory available to activities, in MiB. Default: all of the host's.</summary>
     public long MemoryMib { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20;
 
-    /// <summary>The number of GPUs available to activities. Default 0.</summary>
+    /// <summary>
+    /// The number of GPUs available to activities. Default 0. If that is more than the agent's
+    /// <c>CUDA_VISIBLE_DEVICES</c> or its equivalent lists, activities share the devices in turn.
+    /// </summary>
     public int Gpus { get; init; }
 
     /// <summary>

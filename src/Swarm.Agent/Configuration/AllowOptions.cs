@@ -28,8 +28,9 @@ public sealed record AllowOptions
     public IReadOnlyList<string> Executables { get; init; } = [];
 
     /// <summary>
-    /// The folders that <c>AGENT://path</c> references may read: relative to the root, or absolute with a leading
-    /// <c>/</c>. <c>.</c> is the whole root. Default: any.
+    /// The folders that <c>AGENT://path</c> references may read and write: relative to the root, or absolute with a
+    /// leading <c>/</c>. <c>.</c> is the whole root. Default: any. Without it, a sandboxed user reads only their own
+    /// files and the world-readable ones of operators.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 

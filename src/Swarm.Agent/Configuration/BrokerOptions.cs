@@ -5,7 +5,8 @@ public sealed record BrokerOptions
 {
     /// <summary>
     /// The nats-server to run. Default: the first on PATH, else /usr/sbin/nats-server, else the one beside swarm. That
-    /// one comes first if install.sh fetched it for a host that had none.
+    /// one comes first if install.sh fetched it for a host that had none. A file <c>nats-server.preferred</c> in its
+    /// folder marks that; with the tarball, create that file before you install an older server on the host.
     /// </summary>
     public string? Executable { get; init; }
 

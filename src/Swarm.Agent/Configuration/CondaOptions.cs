@@ -8,6 +8,7 @@ public sealed record CondaOptions
 
     /// <summary>
     /// The channels for a list of packages, and for a file that names none, as names or URLs. Default: conda-forge.
+    /// This is a default, and does not restrict the channels of a campaign.
     /// </summary>
     public IReadOnlyList<string> Channels { get; init; } = [];
 

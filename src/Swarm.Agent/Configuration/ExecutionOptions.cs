@@ -24,13 +24,15 @@ public sealed record ExecutionOptions
 
     /// <summary>
     /// The least time between two status queries to a batch system, except while jobs are canceled. Default none: 1 s
-    /// after a change, and up to 10 s otherwise.
+    /// after a change, and up to 10 s otherwise. A longer one delays noticing the end of a job, but changes no time
+    /// limit or recorded time.
     /// </summary>
     public TimeSpan? BatchPollInterval { get; init; }
 
     /// <summary>
     /// The needs that no batch job requests, for a site that gives whole nodes and refuses such requests:
-    /// <c>memory</c>, <c>gpus</c> or both. Default: none. A job then has what the nodes of its queue have.
+    /// <c>memory</c>, <c>gpus</c> or both. Default: none. A job then has what the nodes of its queue have. It also
+    /// applies to the jobs of workers and pilots.
     /// </summary>
     public IReadOnlyList<string> BatchOmits { get; init; } = [];
 
@@ -79,13 +81,16 @@ public sealed record ExecutionOptions
 
     /// <summary>
     /// The container runtime, podman or apptainer, followed by its global options, for example to choose a store or an
-    /// OCI runtime. Default: podman, or apptainer for a SIF image and where podman does not work.
+    /// OCI runtime. Default: podman, or apptainer for a SIF image and where podman does not work. Rootless podman keeps
+    /// the user's supplementary groups with crun, but not with runc.
     /// </summary>
     public IReadOnlyList<string> Containers { get; init; } = [];
 
     /// <summary>
     /// Extra arguments for 'podman run' or 'apptainer exec', such as limits or devices. They apply to every container.
-    /// Default: none.
+    /// Default: none. Podman needs <c>--user 0</c> if an image's user cannot write to the workspace, and Apptainer
+    /// needs <c>--userns</c> if the agent is root inside a container. GPU options here replace those that the agent
+    /// would add.
     /// </summary>
     public IReadOnlyList<string> ContainerRun { get; init; } = [];
 
@@ -118,7 +123,10 @@ public sealed record ExecutionOptions
     /// </summary>
     public KeepWorkspaces KeepWorkspaces { get; init; } = KeepWorkspaces.Failed;
 
-    /// <summary>How many of the latest workspaces are kept. Older ones stay only to be resumed. Default 20.</summary>
+    /// <summary>
+    /// How many of the latest workspaces are kept. Default 20. Older ones that a task array or Snakemake can continue
+    /// stay for up to 30 days.
+    /// </summary>
     public int MaxKeptWorkspaces { get; init; } = 20;
 
     /// <summary>

@@ -25,13 +25,14 @@ public sealed record FabricOptions
     /// The size limit of the content store in bytes, enforced by LRU eviction. Default: the disk's capacity, less an
     /// eighth of it or 1 GiB, whichever is smaller. Content in use and this agent's outputs of unfinished campaigns are
     /// never evicted; if nothing can be, attempts fail and are retried elsewhere. A higher limit uses more disk and
-    /// avoids refetching and recomputing.
+    /// avoids refetching and recomputing. The shared copies of large inputs do not count towards it.
     /// </summary>
     public long? ContentMaxBytes { get; init; }
 
     /// <summary>
     /// Whether this agent keeps copies of other agents' results, for <c>Copies</c>, <c>swarm data copies</c> and
-    /// <c>swarm agent retire</c>. Default true. Turn it off on a host with a small disk.
+    /// <c>swarm agent retire</c>. Default true. Turn it off on a host with a small disk. If it is the gateway to a
+    /// linked site, it then passes the results from that site on to another agent.
     /// </summary>
     public bool KeepCopies { get; init; } = true;
 

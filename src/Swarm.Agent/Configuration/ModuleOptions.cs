@@ -5,7 +5,8 @@ public sealed record ModuleOptions
 {
     /// <summary>
     /// The folder of Lmod or Environment Modules that contains <c>init/bash</c>. Default: the agent's variable
-    /// <c>MODULESHOME</c>, or else the one that <c>/etc/profile</c> sets up.
+    /// <c>MODULESHOME</c>, or else the one that <c>/etc/profile</c> sets up. A folder without that file turns modules
+    /// off.
     /// </summary>
     public string? Home { get; init; }
 

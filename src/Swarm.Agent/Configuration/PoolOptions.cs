@@ -8,7 +8,8 @@ public sealed record PoolOptions
     /// <summary>
     /// An external broker, as <c>tls://host:port</c> or a comma-separated list; on this host also
     /// <c>nats://127.0.0.1:port</c>. Default: none; the founding agent runs an embedded broker and gives its address to
-    /// joiners.
+    /// joiners. Agents connect only to these addresses, not to others that a cluster advertises. Name a member in
+    /// <c>join</c> too, or the first start replays the whole log instead of a snapshot.
     /// </summary>
     public string? Url { get; init; }
 
@@ -20,7 +21,8 @@ public sealed record PoolOptions
 
     /// <summary>
     /// The swarm's name at the broker: 1 to 32 letters and digits. Swarms that share a broker need different names.
-    /// Joiners ignore it and get the name from a member. Default "main".
+    /// Joiners ignore it and get the name from a member. Default "main". The log records its swarm's CA, so a swarm
+    /// with a new CA needs a new name.
     /// </summary>
     public string Name { get; init; } = "main";
 
@@ -78,7 +80,8 @@ public sealed record PoolOptions
     public long AcceptGapsUpTo { get; init; }
 
     /// <summary>
-    /// How often this agent backs up the log. Set it on an agent that has a copy of the log. Default: never.
+    /// How often this agent backs up the log. Set it on an agent that has a copy of the log. Default: never. If that
+    /// replica is replaced, move the setting to another.
     /// </summary>
     public TimeSpan? BackupEvery { get; init; }
 

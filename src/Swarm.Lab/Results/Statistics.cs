@@ -1,6 +1,9 @@
 namespace Swarm.Lab.Results;
 
-/// <summary>Percentiles and confidence intervals.</summary>
+/// <summary>
+/// Percentiles and confidence intervals. For very skewed values, an interval covers the true mean somewhat less often
+/// than 95 %.
+/// </summary>
 internal static class Statistics
 {
     // The interval of two values spans orders of magnitude.

@@ -10,7 +10,8 @@ namespace Swarm.Agent.Control.Receipts;
 
 /// <summary>
 /// Records users' submissions, and finds those that a restore or recovery has lost. An agent exits when its log is
-/// replaced, so it compares them once, after the replay. Only for the reader of the log.
+/// replaced, so it compares them once, after the replay. Only for the reader of the log. Work for a linked site and the
+/// campaigns of triggers get no receipt; a trigger that is still in the log takes its files again.
 /// </summary>
 internal sealed class ReceiptKeeper(
     ReceiptFile file,

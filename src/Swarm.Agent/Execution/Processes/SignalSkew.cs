@@ -5,7 +5,8 @@ namespace Swarm.Agent.Execution.Processes;
 
 /// <summary>
 /// How much later than a program its signal witness may get a SIGTERM that goes to all processes. The wait takes time
-/// from the next program, so it grows with the run time.
+/// from the next program, so it grows with the run time. If a program is signaled alone, or earlier than this wait
+/// covers, its exit code counts.
 /// </summary>
 /// <param name="isPreemptible">Whether a batch system may send it. Some begin with the youngest process.</param>
 internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
