@@ -14,7 +14,7 @@ public sealed class McpToolTests
 
     [Theory]
     [InlineData("read_docs", """{"page": "../../LICENSE"}""", "There is no page")]
-    [InlineData("read_docs", """{"page": "sites"}""", "authors/sites.md, operators/sites.md")]
+    [InlineData("read_docs", """{"page": "workers"}""", "reference/workers.md, tutorials/workers.md")]
     [InlineData("read_docs", """{"line": 99999}""", "Use a lower 'line'")]
     [InlineData("search_docs", """{"query": null}""", "Add 'query'")]
     [InlineData("show_campaign", """{"agent": "other"}""", "There is no parameter 'agent'")]
