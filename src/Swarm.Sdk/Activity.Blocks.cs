@@ -26,6 +26,11 @@ public sealed partial class Activity
     /// Names the activities and result folders of <see cref="Campaign.ForEachLine"/> by the text of each line instead
     /// of its position, so that a resumed campaign reuses them when other lines come and go. The lines must be unique.
     /// </summary>
+    /// <remarks>
+    /// A key that is not a plain name, or has more than 40 characters, is shortened and gets eight digits of a digest.
+    /// An empty or repeated key fails the block. An activity that uses the line's number still runs again when its line
+    /// moves.
+    /// </remarks>
     public Activity Keyed()
     {
         Unsent.Items = Unsent.Items with { KeyColumn = Expansion.WholeLine };

@@ -53,6 +53,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Declares outputs that it does not always write. Readers get those that exist.</summary>
+    /// <remarks>
+    /// If the output was not written, its reader finds no file there, or an empty folder if it reads the whole output
+    /// under a name of its own.
+    /// </remarks>
     /// <param name="outputs">Files or folders, as for <see cref="Writes(string[])"/>.</param>
     public Activity MayWrite(params string[] outputs)
     {
@@ -61,6 +65,11 @@ public sealed partial class Activity
     }
 
     /// <summary>Declares the files and folders that match a pattern as outputs.</summary>
+    /// <remarks>
+    /// Wildcards do not match a leading dot, and a backslash escapes the next character. A matching folder is kept
+    /// whole, and inputs never match. In a later command, the activity stands for a folder with all of its outputs
+    /// except the logs.
+    /// </remarks>
     /// <param name="pattern">
     /// A pattern relative to the output directory, with <c>*</c>, <c>?</c>, <c>[...]</c> and <c>**</c>.
     /// </param>
@@ -72,6 +81,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Reads one file and gives it to the program as standard input.</summary>
+    /// <remarks>
+    /// Every element of a task array or a job array reads the whole file. A Dask task array, a transfer and an
+    /// executable plugin take no standard input.
+    /// </remarks>
     public Activity Stdin(Input file)
     {
         Unsent.StandardInput = file;
@@ -79,6 +92,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Writes the program's standard output to a file, which is an output.</summary>
+    /// <remarks>
+    /// The stream is then not in <c>swarm activity logs</c>, and is not truncated at <c>execution.maxLogBytes</c>. Task
+    /// arrays, job arrays, transfers and executable plugins cannot redirect their streams.
+    /// </remarks>
     /// <param name="path">A path below the working directory.</param>
     public Activity Stdout(string path)
     {
@@ -95,6 +112,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Fails the attempt if the program prints a matching line, even if it exits with 0.</summary>
+    /// <remarks>
+    /// The attempt fails with <c>ExitCode</c>, and its message quotes the line. A batch job also fails if its log was
+    /// truncated before the check. Job arrays, Dask task arrays, transfers and executable plugins do not support it.
+    /// </remarks>
     /// <param name="pattern">A regular expression, searched in each line of standard output and standard error.</param>
     public Activity FailsOn([StringSyntax(StringSyntaxAttribute.Regex)] string pattern)
     {
@@ -106,6 +127,11 @@ public sealed partial class Activity
     /// Saves files of an unfinished attempt and gives them to the next attempt, on any agent. They are saved
     /// periodically, after SIGTERM at a time limit, drain or preemption, and when the program exits with 85.
     /// </summary>
+    /// <remarks>
+    /// A path may also start with <c>@agentdir</c> or <c>@outputdir</c>. The next attempt starts from the beginning if
+    /// its inputs have changed, or if no agent holds the checkpoint. An interruption after which the checkpoint has
+    /// advanced resets the count of requeues.
+    /// </remarks>
     /// <param name="paths">Files or folders below the working directory.</param>
     public Activity Checkpoint(params string[] paths)
     {
@@ -115,6 +141,12 @@ public sealed partial class Activity
     }
 
     /// <summary>Sets when the files of <see cref="Checkpoint"/> are saved.</summary>
+    /// <remarks>
+    /// The defaults are 10 minutes, and 20 s or the agent's <c>execution.killGrace</c> if that is longer. Keep the
+    /// grace period below that of <c>swarm agent stop</c>, and leave time for the copy. A batch job has the grace
+    /// period of its batch system, which must be the longer one if the job runs in a podman container. Files that keep
+    /// changing while they are copied are left to the next interval.
+    /// </remarks>
     /// <param name="interval">The time between saves while it runs.</param>
     /// <param name="grace">The time that the program has between SIGTERM and SIGKILL; null for the default.</param>
     public Activity CheckpointEvery(TimeSpan interval, TimeSpan? grace = null)
@@ -124,6 +156,9 @@ public sealed partial class Activity
     }
 
     /// <summary>Sets its priority among your ready activities. It does not affect the share of other users.</summary>
+    /// <remarks>
+    /// The activities that it depends on do not inherit the priority.
+    /// </remarks>
     /// <param name="priority">-1000 to 1000; higher runs first. The default is 0.</param>
     public Activity Priority(int priority)
     {
@@ -132,6 +167,11 @@ public sealed partial class Activity
     }
 
     /// <summary>Limits how many of your activities with this limit run at a time, on all agents together.</summary>
+    /// <remarks>
+    /// An activity counts from its assignment to the end of its attempt, which includes fetching inputs but not the
+    /// delay before a retry. It can have several limits. If activities give different values for one name, each waits
+    /// by its own value. A canceled program may still be shutting down when the next one starts.
+    /// </remarks>
     /// <param name="name">The limit's name, such as <c>"downloads"</c>; it is shared by all your campaigns.</param>
     /// <param name="max">How many may run at a time.</param>
     public Activity Limit(string name, int max)
@@ -151,6 +191,12 @@ public sealed partial class Activity
     /// Sets the output directory, by default the working directory. Relative outputs start there. If the activity
     /// declares no outputs, the whole folder is its output.
     /// </summary>
+    /// <remarks>
+    /// <c>Writes("@outputdir")</c> adds the folder to declared outputs. The activity gets a warning if it leaves no
+    /// file there. If its command or script mentions <c>@agentdir</c>, <c>@workingdir</c> or <c>@outputdir</c>, the
+    /// working directory has a symbolic link of that name. Write <c>@outputdir/</c> for <c>find</c> and <c>tar</c>, and
+    /// use <c>$SWARM_OUTPUTDIR</c> after a <c>cd</c>.
+    /// </remarks>
     public Activity LeavesIn(string folder)
     {
         Unsent.OutputDirectory = folder;
@@ -167,6 +213,12 @@ public sealed partial class Activity
     /// <summary>
     /// Makes it a hook, which runs on an event and is otherwise skipped. Its outcome does not affect the campaign's.
     /// </summary>
+    /// <remarks>
+    /// A campaign can have 32 hooks of its own, and nothing can wait for a hook. A hook may read outputs, and is
+    /// skipped if their producer fails. It queues for a core like other work, so give it a priority to run it first. In
+    /// an open campaign, the hooks of the end wait for the program's end, and a failure that the program has caught
+    /// does not count. A map or a reduction of functions cannot have a hook.
+    /// </remarks>
     /// <param name="on">The event.</param>
     /// <param name="of">The activity whose event it is; null for the campaign.</param>
     public Activity AsHook(HookEvent on, Activity? of = null)
@@ -177,6 +229,12 @@ public sealed partial class Activity
     }
 
     /// <summary>Sets the resource request.</summary>
+    /// <remarks>
+    /// If any process of the attempt is killed for memory, the attempt fails even if its script exits with 0. A request
+    /// of one core and nothing else equals the default, and so sets no thread variables. <c>Env</c> overrides the
+    /// thread and GPU variables, and setting <c>OMP_NUM_THREADS</c> suppresses the other thread variables. Without a
+    /// memory request, the scheduler prefers agents that can hold the step's peak in earlier runs.
+    /// </remarks>
     /// <param name="cores">Processor cores; fractions are allowed.</param>
     /// <param name="memory">
     /// Memory with its unit, such as <c>"2 GiB"</c> or <c>"500 MB"</c>; null for no request.
@@ -228,6 +286,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Retries the activity when it fails, with raised limits or after a delay.</summary>
+    /// <remarks>
+    /// A batch job's <c>walltime</c> grows with the time limit. A limit is raised only as far as some agent allows, and
+    /// stays raised for <c>swarm campaign retry</c>. The backoff grows to at most one day.
+    /// </remarks>
     /// <param name="times">The number of retries, 0 to 1000.</param>
     /// <param name="memoryFactor">Multiplies the memory limit each time it runs out of memory; 1 to 100.</param>
     /// <param name="timeFactor">Multiplies the time limit each time it runs out of time; 1 to 100.</param>
@@ -260,6 +322,12 @@ public sealed partial class Activity
     /// Limits how long it waits for an absent source agent, a server or disk space, up to 30 days. The default is three
     /// days, or five minutes for a server that has never answered.
     /// </summary>
+    /// <remarks>
+    /// Servers and disks are tried at least every five minutes, and each try is a new attempt. The limit also applies
+    /// to a finished program whose outputs cannot be stored or uploaded. By default, if that may be a problem of one
+    /// host and another agent could run the activity, the result waits only as long as the program ran, and at least a
+    /// minute. The activity then runs again on the other agent.
+    /// </remarks>
     public Activity WaitsUpTo(TimeSpan limit)
     {
         Unsent.WaitLimit = limit;
@@ -280,6 +348,12 @@ public sealed partial class Activity
     /// result, unless the campaign is run with <c>--no-reuse</c>. Do not use it for programs that depend on the time,
     /// on randomness or on undeclared files.
     /// </summary>
+    /// <remarks>
+    /// The cache key has the modification times of the folders <c>site-packages</c>, <c>dist-packages</c> and
+    /// <c>conda-meta</c>, so installing or removing a package changes it, but editing one does not. The Python option
+    /// <c>module</c>, and images that another engine's workflow names, count only by name. A result that had a warning
+    /// about a killed background process, a full disk or half-written files is not reused.
+    /// </remarks>
     public Activity Repeatable()
     {
         Unsent.IsRepeatable = true;
@@ -291,6 +365,12 @@ public sealed partial class Activity
     /// again, it fails with <see cref="ErrorCode.AlreadyStarted"/>. Only <c>--rerun</c>, or a
     /// <c>swarm campaign retry</c> that names it, allows another start.
     /// </summary>
+    /// <remarks>
+    /// The start counts from when the inputs are staged and the step is handed to its program, worker or batch system.
+    /// If one of its inputs is later made again with other content, it keeps its result, and the producer gets a
+    /// warning. It cannot be a hook, run at a linked site, or have <c>Retry</c>, <c>Checkpoint</c>, <c>Intermediate</c>
+    /// or <c>Repeatable</c>. On a map it applies to each call.
+    /// </remarks>
     public Activity AtMostOnce()
     {
         Unsent.StartsOnce = true;
@@ -300,6 +380,11 @@ public sealed partial class Activity
     /// <summary>
     /// Marks the outputs as intermediate: they are not published, and are deleted once their readers have succeeded.
     /// </summary>
+    /// <remarks>
+    /// Every agent deletes its replica 30 s after the last reader has succeeded, and the outputs can be reused only
+    /// until then. If they are a reader's optional inputs, they are kept until the campaign has completed. The activity
+    /// can have no <c>Result</c> or <c>Log</c>, and its outputs get no copies.
+    /// </remarks>
     public Activity Intermediate()
     {
         Unsent.IsIntermediate = true;
@@ -310,6 +395,12 @@ public sealed partial class Activity
     /// Keeps the outputs and logs on this many agents, from 1 to 16, so that they outlive the host that made them. The
     /// copies are made before the activity completes, and again after an agent is lost.
     /// </summary>
+    /// <remarks>
+    /// It replaces the swarm's own count. Only agents of this site whose <c>allow</c> names the owner keep copies, and
+    /// an activity with more than one copy is not sent to a linked site. A campaign that asks for more copies than
+    /// there are such agents is refused. If too few agents take a copy later, the activity completes with a warning. On
+    /// a block, the count covers the results that the block gathers.
+    /// </remarks>
     public Activity Copies(int count)
     {
         Unsent.Copies = count;
@@ -317,6 +408,10 @@ public sealed partial class Activity
     }
 
     /// <summary>Sets an environment variable for the program.</summary>
+    /// <remarks>
+    /// A batch job refuses names that start with <c>swarm_</c>. A container refuses a value of several lines, and keeps
+    /// the image's own <c>PATH</c>, <c>HOME</c>, <c>USER</c> and <c>TMPDIR</c>.
+    /// </remarks>
     public Activity Env(string name, string value)
     {
         Unsent.Environment[name] = value;

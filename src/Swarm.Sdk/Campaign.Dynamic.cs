@@ -24,6 +24,10 @@ public sealed partial class Campaign
     internal IEnumerable<Campaign> Scopes => Parent is null ? [this] : Parent.Scopes.Prepend(this);
 
     /// <summary>Names outputs of an earlier campaign as an input. They are found when this one is dispatched.</summary>
+    /// <remarks>
+    /// The lookup uses your rights, so <c>swarm campaign plan</c> needs an agent too. Some agent of this site must
+    /// still hold the files. A detached program must call this before its first await.
+    /// </remarks>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="activity">The name of one of its completed activities.</param>
     /// <param name="path">
@@ -67,6 +71,10 @@ public sealed partial class Campaign
             Body(inner => body(inner, new FileItem(inner.Level, files.Reference.Activity))));
 
     /// <summary>Runs some activities once for each line of a file that an earlier activity produces.</summary>
+    /// <remarks>
+    /// The file may have the encodings of a sample sheet, and a line may have 32,768 characters. Quotes have no
+    /// meaning, and a header is not skipped.
+    /// </remarks>
     /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
     /// <param name="file">The file. Blank lines are skipped.</param>
     /// <param name="body">Adds the activities to its first argument, and returns the one with the results.</param>
@@ -87,6 +95,10 @@ public sealed partial class Campaign
             Body(inner => body(inner, new LineItem(inner.Level))));
 
     /// <summary>Runs some activities only if a result says so.</summary>
+    /// <remarks>
+    /// Case is ignored. Any other content, and also an empty file, fails the block. Later activities run in both cases,
+    /// so put those that must not run into the body.
+    /// </remarks>
     /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
     /// <param name="condition">
     /// A file that says true, yes or 1, or false, no or 0. A missing optional one is false.
@@ -122,6 +134,12 @@ public sealed partial class Campaign
     }
 
     /// <summary>Runs the sub-campaign that an earlier activity describes in a JSON file.</summary>
+    /// <remarks>
+    /// A name in the file means an activity of the file, or else one that the block waits for. A relative input means a
+    /// file that <c>ExpansionBounds.Data</c> bundles. If the file is invalid, exceeds a bound or is forbidden by every
+    /// agent's <c>allow</c>, nothing is added and the block fails. Either all of the file's results have
+    /// <c>ifCompleted</c>, or none. A hook without <c>on</c> is a hook of the start.
+    /// </remarks>
     /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
     /// <param name="file">The file.</param>
     /// <param name="bounds">What it may contain; null for the defaults.</param>

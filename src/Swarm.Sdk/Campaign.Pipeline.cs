@@ -43,6 +43,12 @@ public sealed partial class Campaign
     internal Campaign Root => Parent?.Root ?? this;
 
     /// <summary>Declares a parameter that the user must give, as <c>--NAME VALUE</c> or with <c>--params</c>.</summary>
+    /// <remarks>
+    /// '-' and '_' in a name are the same, and an enumeration's <c>VerySensitive</c> can be written
+    /// <c>very-sensitive</c>. A key of the parameter file that is no parameter gets a warning unless it starts with
+    /// <c>x-</c>, and is an error if it looks like a misspelling of a parameter that has no value. Values that look
+    /// like secrets are recorded as <c>***</c>, but stay in any script that they are put into.
+    /// </remarks>
     /// <typeparam name="T">
     /// A string, Boolean, number, enumeration, <see cref="TimeSpan"/> or <see cref="UserFile"/>, or an array of those.
     /// </typeparam>
@@ -61,11 +67,24 @@ public sealed partial class Campaign
         (T)Declare(new ParameterDraft(name, description, typeof(T), IsRequired: false, defaultValue))!;
 
     /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns, or Illumina's.</summary>
+    /// <remarks>
+    /// The encoding is UTF-8, UTF-16 or Windows-1252, and the delimiter is taken from the header or from Excel's
+    /// <c>sep=</c> line. Columns without a name, and a one-cell title above the header, are skipped. A line that starts
+    /// with '#' is a comment if a blank or a second '#' follows, or if it has too few cells, so <c>#SampleID</c> can be
+    /// a header. Put the first value of a sample in double quotes if it starts with "# ". A row that looks like units
+    /// or totals gets a warning, and still counts. R's <c>write.table</c> leaves the row names out of the header, so
+    /// call it with <c>row.names = FALSE</c>.
+    /// </remarks>
     /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
     /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
     public SampleSheet ReadSheet(string path) => ReadSheet(path, null);
 
     /// <summary>Reads one section of an Illumina sample sheet.</summary>
+    /// <remarks>
+    /// The samples are in <c>[Data]</c> in version 1, and in <c>[BCLConvert_Data]</c> or the only application's data
+    /// section in version 2. A section of keys and values is one row with a column for each key, as in
+    /// <c>ReadSheet(path, "Header")[0]["RunName"]</c>.
+    /// </remarks>
     /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
     /// <param name="section">A name such as <c>Cloud_Data</c>; null for the section of the samples.</param>
     /// <exception cref="SwarmException">It cannot be read, is malformed or lacks the section.</exception>

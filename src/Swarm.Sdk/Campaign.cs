@@ -58,6 +58,11 @@ public sealed partial class Campaign
     /// When this many activities have failed after their retries, the others are canceled and the campaign fails. The
     /// default is 0, with which all work runs that does not depend on a failure.
     /// </summary>
+    /// <remarks>
+    /// Running activities are canceled too, except those that start at most once. Hooks still run, and their failures
+    /// do not count. A task array counts as one activity, but on its last try it also stops when this many of its
+    /// elements have failed, unless it runs on Dask or Parsl. A program that awaits its steps cannot use this setting.
+    /// </remarks>
     public int StopAfterFailures { get; set; }
 
     internal string File { get; }
@@ -83,6 +88,14 @@ public sealed partial class Campaign
     /// Keeps data at the site where the campaign is submitted. An activity that reads or produces any of it is never
     /// delegated; what is computed from it may leave.
     /// </summary>
+    /// <remarks>
+    /// A mark on a trigger's files covers every reader of the watched folder. A mark on a block's output covers its
+    /// whole body, and one on a block's input covers all that the block generates. A mark on what a transfer copies
+    /// covers the readers of the copy. An activity that reaches a kept path through a symbolic link stays too. An
+    /// output that is a link to a kept input fails its activity with <c>OutputRejected</c> if a reader could take it to
+    /// another site, so mark that output as well. That check does not cover a reused result, or one from before the
+    /// sites were linked. A mark that matches nothing gets a warning.
+    /// </remarks>
     /// <param name="data">Files or folders, such as <c>instrument://raw</c>, or the outputs of activities.</param>
     public Campaign KeepAtSite(params Input[] data)
     {
@@ -93,6 +106,13 @@ public sealed partial class Campaign
     /// <summary>
     /// Reuses the results of an earlier campaign where nothing has changed, as <c>swarm campaign run --resume</c> does.
     /// </summary>
+    /// <remarks>
+    /// If the earlier campaign was itself resumed, those before it count too, up to 64. An agent confirms each reuse in
+    /// a check that starts no program but counts as an attempt, and repeats the uploads of the result. An output of
+    /// more than 24 files is compared as a whole, so all of its readers run again if one file has changed. The batch
+    /// options <c>nodes</c>, <c>tasks-per-node</c> and <c>flags</c> count as changes, because they can set the number
+    /// of ranks.
+    /// </remarks>
     /// <param name="earlier">An id, the beginning of one, or a name; null for your last campaign of this name.</param>
     public Campaign Resume(string? earlier = null)
     {
@@ -180,6 +200,11 @@ public sealed partial class Campaign
     /// Adds an activity that calls a static C# method in a separate process. The return value is written to
     /// <c>result.json</c>, which can be declared as an output.
     /// </summary>
+    /// <remarks>
+    /// Build the folder with <c>dotnet publish -o NAME</c>, from a console project or a class library. A console
+    /// program runs with <c>dotnet</c> if the agent has that on <c>PATH</c>, and its container then needs the .NET
+    /// runtime 11 or later. Otherwise it runs on Swarm's own runtime, as a library always does.
+    /// </remarks>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="program">The folder of a published program, named like the program.</param>
     /// <param name="method">The method with its namespace and type, such as <c>Beam.Scores.Of</c>.</param>
@@ -210,12 +235,23 @@ public sealed partial class Campaign
         Add(new ActivityDraft(name, engine) { Line = line }, script);
 
     /// <summary>Adds an activity that runs a program with the given arguments, unchanged.</summary>
+    /// <remarks>
+    /// A reference to an output, or one of the folders such as <c>@outputdir</c>, is replaced by its path at the start
+    /// of an argument or directly after a <c>=</c>. An argument that names a missing optional input is removed.
+    /// </remarks>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="argv">The program and its arguments.</param>
     public Activity Run(string name, params string[] argv) =>
         Add(new ActivityDraft(name, "shell") { Arguments = argv });
 
     /// <summary>Adds an activity that copies data to a destination.</summary>
+    /// <remarks>
+    /// The destination is always a folder, and may also be in external storage. If two activities of a campaign put
+    /// different files at one path, the later file stays if one activity waits for the other. Otherwise the second to
+    /// finish fails with <c>BadReference</c>. Published files are read-only, and their read permissions travel with
+    /// their content, limited by the agent's umask. Files with equal content leave an agent with the strictest of their
+    /// modes.
+    /// </remarks>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="from">The source.</param>
     /// <param name="to">The destination: <c>AGENT://path</c> or <c>@agentdir/path</c>.</param>

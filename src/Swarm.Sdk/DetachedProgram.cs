@@ -4,6 +4,11 @@ namespace Swarm.Sdk;
 /// Where a program that awaits its steps runs after <c>--detach</c> or in a trigger, and what it may do there. It has
 /// no key of yours, so you sign these bounds in advance.
 /// </summary>
+/// <remarks>
+/// A detached program has only one campaign, and exits where it awaits that campaign's completion. It cannot use
+/// <c>Expand</c>. It finds its files by relative paths or through a <c>UserFile</c>, and a file that it writes is only
+/// a leftover. An agent with <c>execution.refuseGenerated</c> runs neither the program nor its steps.
+/// </remarks>
 public sealed record DetachedProgram
 {
     /// <summary>The agent or <c>tag:NAME</c> that runs the program; null for any.</summary>

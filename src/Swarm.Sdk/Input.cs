@@ -14,6 +14,11 @@ public readonly record struct Input(string Reference, string? Name = null)
     public bool IsReadOnly { get; init; }
 
     /// <summary>Marks the input as never modified, so it is shared instead of copied where that is safe.</summary>
+    /// <remarks>
+    /// A folder of more than 64 files is mounted as a whole, so no file can be added to it. An input is not mounted if
+    /// it contains an output or a checkpoint, beyond 256 mounts, or for a plugin that does not support mounts. If the
+    /// input changes while the activity runs, the activity gets a warning, and its result is never reused.
+    /// </remarks>
     public Input ReadOnly() => this with { IsReadOnly = true, IsWritable = false };
 
     /// <summary>Whether the activity gets a private copy; see <see cref="Writable"/>.</summary>
@@ -29,6 +34,12 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// Lets the activity run without this output if its producer fails, is skipped or is canceled. The variable
     /// <c>SWARM_MISSING</c> then names the producer.
     /// </summary>
+    /// <remarks>
+    /// The input must be an activity's output, and cannot be the program, the image or the standard input. Its producer
+    /// cannot also be required by another input or by <c>After</c>. The names in <c>SWARM_MISSING</c> are not quoted,
+    /// and end after 32 KiB; <c>SWARM_MISSING_COUNT</c> is always complete. <c>--resume</c> reuses the reader only if
+    /// the same inputs are missing.
+    /// </remarks>
     public Input IfCompleted() => this with { IsIfCompleted = true };
 
     /// <inheritdoc cref="Output.Path"/>

@@ -10,6 +10,14 @@ public sealed partial class StepBuilder
     /// Adds an activity that calls a method, a local function or a lambda. Its arguments and the variables that it
     /// captures are sent to it; the futures and files among them are its inputs.
     /// </summary>
+    /// <remarks>
+    /// The step runs even if its future is unused; in a project, assign it to <c>_</c> to avoid the warning CS4014. A
+    /// function must wait for the processes that it starts. It gets the whole build of its program, with native
+    /// libraries and up to 1,000 data files of 256 MiB in all, and finds those by <c>AppContext.BaseDirectory</c>. It
+    /// may use any version of a package that Swarm uses too. A staged file keeps its name but not its times. A static
+    /// field whose initial value differs in the function's process, for example because it is read from the
+    /// environment, fails the call.
+    /// </remarks>
     /// <returns>The future of its result.</returns>
     public Future<TResult> Call<TResult>(Func<TResult> function) => new(AddCall(function));
 
@@ -85,6 +93,12 @@ public sealed partial class StepBuilder
             new(AddCall(function, first, second));
 
     /// <summary>Calls a function for each item, in parallel.</summary>
+    /// <remarks>
+    /// Each call is named by its item's <c>Name</c> or <c>Id</c>, by its values, or else by its position. To save a
+    /// file of each call, put a <c>Result</c> with a path of its own into each item. The items of a future cannot hold
+    /// one, so such a map captures an <c>Out</c>. In a script, the map's future is a folder with a subfolder for each
+    /// activity, whose <c>value.json</c> is a list.
+    /// </remarks>
     /// <returns>The future of the results, in the order of the items.</returns>
     public Future<TResult[]> Map<T, TResult>(IEnumerable<T> items, Func<T, TResult> function) =>
         new(AddOver(CallMode.Map, function, items));

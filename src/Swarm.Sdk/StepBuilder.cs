@@ -17,9 +17,22 @@ public sealed partial class StepBuilder
     /// activities, outputs and the user's files are its inputs, and each <see cref="StepFile"/> is an output. Other
     /// values are quoted, so each is one word; <c>{flags:raw}</c> inserts one as code.
     /// </summary>
+    /// <remarks>
+    /// A number is written without an exponent and a <c>TimeSpan</c> in seconds, unless it has a format as in
+    /// <c>{p:e1}</c>. After a bare dollar sign, a value names a variable, so escape the sign to get it as text. A step
+    /// is refused if a value could become shell code, as in arithmetic or as the delimiter of a here-document. A
+    /// failure names its line, unless it is inside a function or the script has its own <c>ERR</c> trap. A script that
+    /// fails and prints "No space left on device" counts as having found a full disk, and runs again even without
+    /// <c>Retry</c>.
+    /// </remarks>
     public Activity Bash(StepScript script) => Add(name => new ScriptBinder(_campaign).Add(name, script));
 
     /// <summary>Adds the activity, with a program and no shell: <c>Run("sort", "-o", Out("x"), input)</c>.</summary>
+    /// <remarks>
+    /// Give each file as an argument of its own. A file that is joined to other text, as in <c>of=FILE</c>, needs
+    /// <c>Bash</c>, and so does a text that looks like a reference, such as <c>@outputdir</c>. The arguments can have 1
+    /// MiB in all.
+    /// </remarks>
     /// <param name="program">
     /// A name on the agent's <c>PATH</c>, or an absolute path there. Any other text, such as <c>./fit.sh</c> or
     /// <c>hpc://bin/fit</c>, is a data reference. That, or any other input, is fetched and made executable.
@@ -35,6 +48,10 @@ public sealed partial class StepBuilder
     }
 
     /// <summary>Adds the activity, with a Python script: <c>Python("plot.py", table, Result("plot.png"))</c>.</summary>
+    /// <remarks>
+    /// Python 3.6 is enough, but before 3.8 the option <c>requires</c> needs setuptools. An imported package is sent
+    /// with all of its files, and an input of the same name takes precedence.
+    /// </remarks>
     /// <param name="script">The script, fetched into the working directory with the modules that it imports.</param>
     /// <param name="arguments">Its arguments, as for <see cref="Run"/>.</param>
     public Activity Python(Input script, params object?[]? arguments)

@@ -1,6 +1,10 @@
 namespace Swarm.Sdk;
 
 /// <summary>An awaited step did not complete: it, or one before it, has failed or was canceled.</summary>
+/// <remarks>
+/// A failure counts as handled once the program has caught it or has read its task's <c>Exception</c>. Checking
+/// <c>IsFaulted</c> is not enough.
+/// </remarks>
 public class StepException : SwarmException
 {
     internal StepException(ErrorCode code, string message, string activity, StatusFacts cause, Exception? inner = null)

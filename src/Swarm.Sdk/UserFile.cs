@@ -6,6 +6,12 @@ namespace Swarm.Sdk;
 /// A file or folder of the machine that submits the campaign. With <c>--local</c> the agent reads it where it
 /// is. Otherwise it is sent to the swarm. It converts to an <see cref="Input"/>.
 /// </summary>
+/// <remarks>
+/// With <c>--local</c>, editing or touching the file after the campaign has begun to read it fails its readers, also in
+/// a retry; use <c>--resume</c>. A file cannot change during an open campaign either, so give each version its own
+/// name. If a script names files of the same name from two folders, all files of the second folder go to a numbered
+/// folder such as <c>in/2</c>.
+/// </remarks>
 public sealed class UserFile
 {
     private readonly string _path;

@@ -4,6 +4,11 @@ using Swarm.Analysis.Traces;
 namespace Swarm.Analysis.Statistics;
 
 /// <summary>Compares the requests of a kind of activity with its use, and suggests better ones.</summary>
+/// <remarks>
+/// It suggests the cores that were used at the 95th percentile, 1.5 times the peak memory, and twice a time limit that
+/// was reached or nearly reached. While an activity has run without completing, it only suggests raising a request,
+/// because that run's true needs are unknown.
+/// </remarks>
 internal static class ResourceAdvisor
 {
     private const long Mebibyte = 1 << 20;

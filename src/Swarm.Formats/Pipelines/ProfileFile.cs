@@ -7,6 +7,11 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Formats.Pipelines;
 
 /// <summary>Reads the file of <c>--profile</c>: the settings of each step on one site.</summary>
+/// <remarks>
+/// An entry names steps, or activities if it matches no step. A later profile overrides an earlier one. Within one, an
+/// activity's entry overrides that of its step, and a full name overrides a pattern. Any of <c>conda</c>,
+/// <c>modules</c> and <c>container</c> replaces the whole earlier environment.
+/// </remarks>
 internal static class ProfileFile
 {
     private const int MaxPathLength = 300;

@@ -6,6 +6,11 @@ namespace Swarm.Sdk.Formats;
 /// Builds a campaign that replays a recorded workflow: each task becomes an activity that sleeps for the task's runtime
 /// and writes files of the recorded sizes.
 /// </summary>
+/// <remarks>
+/// A task requests its recorded cores, or else its average CPU usage rounded up. Its dependencies are the declared
+/// ones, and the producers of the files that it reads. External inputs are not staged, and a task without a runtime
+/// takes no time.
+/// </remarks>
 internal sealed class WfCampaignBuilder(WfInstance instance, WfFormatOptions options)
 {
     private const int MaxNameLength = 96;

@@ -9,7 +9,7 @@ namespace Swarm.Sdk.Steering;
 
 /// <summary>
 /// Hands a program to the swarm at its first await: one activity takes the place of its first steps, and runs it from
-/// its start (docs/design/steering.md).
+/// its start (docs/design/programs.md).
 /// </summary>
 /// <param name="campaign">The campaign.</param>
 /// <param name="first">Its steps before that await.</param>

@@ -4,7 +4,7 @@ using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Steering;
 
-/// <summary>A campaign from its program's first await to its end (docs/design/steering.md).</summary>
+/// <summary>A campaign from its program's first await to its end (docs/design/programs.md).</summary>
 /// <remarks>
 /// After anything but the failure of a step, all further waits fail and the campaign stays open. The program must not
 /// decide by what a replay would not show it.

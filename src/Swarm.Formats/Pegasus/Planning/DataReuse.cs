@@ -4,6 +4,10 @@ using Swarm.Formats.Yaml;
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Finds the jobs that Pegasus does not run, because their outputs have replicas or are not needed.</summary>
+/// <remarks>
+/// A job runs in any case if its local replica is missing, or if it has an <c>inout</c> file or an output that is a
+/// folder.
+/// </remarks>
 internal sealed class DataReuse(ImportContext context, WorkflowScope scope, JobGraph graph)
 {
     private const string ScopeKey = "pegasus.data.reuse.scope";

@@ -11,6 +11,10 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// What the arguments of a job mean. Pegasus joins them with blanks and splits the line again: with Bash, or by its
 /// quotes alone on a shared file system.
 /// </summary>
+/// <remarks>
+/// A file name with blanks stays one word if the job uses that file, and so does the script after <c>-c</c>. If a quote
+/// is not closed, each element is passed unchanged, with a warning.
+/// </remarks>
 /// <param name="Line">The arguments as a shell reads them.</param>
 /// <param name="Words">The same as words; null if a shell has to interpret the line.</param>
 /// <param name="Shell">The shell that runs the job, if it needs one.</param>

@@ -5,6 +5,10 @@ using Swarm.Model;
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Decides by their clustering profiles which jobs run as one activity.</summary>
+/// <remarks>
+/// A cluster is split where its jobs differ in their batch request or container, have other jobs between them, or have
+/// more than 100 kB of commands.
+/// </remarks>
 internal sealed class JobClustering(ActivityList activities, Diagnostics diagnostics)
 {
     private const string Size = "pegasus.clusters.size";

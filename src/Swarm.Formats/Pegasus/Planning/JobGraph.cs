@@ -6,6 +6,10 @@ using Swarm.Model;
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Orders the jobs of one workflow, and decides which job's version of a file each job reads.</summary>
+/// <remarks>
+/// Jobs change an <c>inout</c> file in the order of their dependencies, and then in that of the workflow's file. A
+/// reader gets the last version that does not depend on it.
+/// </remarks>
 internal sealed class JobGraph
 {
     private readonly IReadOnlyList<Job> _jobs;

@@ -5,6 +5,10 @@ using Swarm.Model;
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Chooses the sites at which the jobs of a program run.</summary>
+/// <remarks>
+/// Jobs are spread over the mapped sites that have their program. A stageable program counts for every site. A program
+/// that no site of <c>--sites</c> has runs where it is installed, with a warning.
+/// </remarks>
 internal sealed class SiteSelector(ImportContext context, CatalogSet catalogs, IReadOnlyList<string> allowedSites)
 {
     /// <summary>How the properties begin that map a site to agents, as <c>--site</c> does.</summary>

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Swarm.Sdk.Functions.Values;
 
 /// <summary>
-/// Writes one value as JSON (docs/design/functions.md). It stays plain for as long as it can: an object that occurs
+/// Writes one value as JSON (docs/design/programs.md). It stays plain for as long as it can: an object that occurs
 /// again is repeated, and listed as an alias. Members whose names start with <c>$</c> say all the rest.
 /// </summary>
 internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFinder objects, WrittenValue whole)

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>Says where a call finds a value, as a JSON object (docs/design/functions.md).</summary>
+/// <summary>Says where a call finds a value, as a JSON object (docs/design/programs.md).</summary>
 internal static class Source
 {
     /// <summary>The value itself, with its aliases. Release 0.4.0 refuses a graph by the first property.</summary>

@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Functions.Values;
 
-/// <summary>The names of the files in which values travel (docs/design/functions.md).</summary>
+/// <summary>The names of the files in which values travel (docs/design/programs.md).</summary>
 internal static class ValueFiles
 {
     /// <summary>A call's result, or the array of the results of some calls of a map.</summary>
