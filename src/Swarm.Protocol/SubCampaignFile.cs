@@ -7,7 +7,7 @@ namespace Swarm.Protocol;
 
 /// <summary>
 /// The file in which a program describes a sub-campaign: the JSON form of <see cref="V1.SubCampaign"/>, with defaults
-/// and a few short forms (docs/reference/sub-campaigns.md).
+/// and a few short forms (docs/reference/blocks.md).
 /// </summary>
 internal static class SubCampaignFile
 {

@@ -81,7 +81,7 @@ async def reading() -> None:
             await call(session, name, "--allow-run", fails=True)
         await call(session, "read_docs", "authors/writing.md")
         await call(session, "read_docs", "Activity.Retry(int times)", page="sdk/Activity")
-        await call(session, "search_docs", "authors/sample-sheets.md", query="read a sample sheet")
+        await call(session, "search_docs", "authors/pipelines.md", query="read a sample sheet")
         await call(session, "list_agents", "solo")
         await call(session, "show_campaign", "Exit code 4", fails=True, campaign="--help")
 

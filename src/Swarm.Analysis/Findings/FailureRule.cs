@@ -1,7 +1,7 @@
 namespace Swarm.Analysis.Findings;
 
 /// <summary>A kind of failure.</summary>
-/// <param name="Id">The stable id, listed in docs/authors/analysis.md.</param>
+/// <param name="Id">The stable id, listed in docs/reference/analysis.md.</param>
 /// <param name="Problem">What went wrong, as a clause.</param>
 /// <param name="Advice">What to do about it.</param>
 /// <param name="Origin">Where such a fault lies regardless of other evidence.</param>

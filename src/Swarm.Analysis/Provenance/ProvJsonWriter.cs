@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Swarm.Analysis.Provenance;
 
-/// <summary>Writes a lineage as W3C PROV-JSON. docs/authors/provenance.md has the mapping.</summary>
+/// <summary>Writes a lineage as W3C PROV-JSON. docs/reference/analysis.md has the mapping.</summary>
 public sealed class ProvJsonWriter
 {
     private static readonly (string Prefix, string Uri)[] s_prefixes =

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Sdk.Sheets;
 
-/// <summary>Reads a sample sheet as spreadsheets and editors save it (docs/authors/sample-sheets.md).</summary>
+/// <summary>Reads a sample sheet as spreadsheets and editors save it (docs/reference/sdk.md).</summary>
 internal sealed partial class SheetReader(string name)
 {
     /// <summary>The maximum file size.</summary>

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests.Tutorials;
 
-/// <summary>Follows <c>docs/authors/testing.md</c>: saves its files, runs its commands, and so its tests.</summary>
+/// <summary>Follows <c>docs/reference/testing.md</c>: saves its files, runs its commands, and so its tests.</summary>
 [Trait("Tier", "Full")]
 public sealed partial class TestingPageTests
 {
@@ -37,7 +37,7 @@ public sealed partial class TestingPageTests
     public async Task Its_tests_pass_and_leave_the_state_of_the_user_alone()
     {
         await using TestHome home = new();
-        string page = await File.ReadAllTextAsync(Path.Combine(SwarmBinary.Repository, "docs/authors/testing.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(SwarmBinary.Repository, "docs/reference/testing.md"));
         List<string> steps =
         [
             .. Step().Matches(page).Select(step => step.Groups["file"].Success

@@ -114,7 +114,7 @@ public sealed class FailureClassifierTests
     public void The_manual_lists_every_rule()
     {
         const BindingFlags Static = BindingFlags.Static | BindingFlags.NonPublic;
-        string page = SourceTree.Repository.Find("docs/authors/analysis.md")!.Text;
+        string page = SourceTree.Repository.Find("docs/reference/analysis.md")!.Text;
         string[] ids =
         [
             .. typeof(FailureRule).GetFields(Static).Select(field => field.GetValue(null)).OfType<FailureRule>()

@@ -35,7 +35,7 @@ public sealed class McpToolTests
     }
 
     [Theory]
-    [InlineData("read_docs", """{"page": "../authors/local.md#settings", "line": 1.0}""", "# Local runs")]
+    [InlineData("read_docs", """{"page": "../authors/data.md#how-data-moves", "line": 1.0}""", "# Data")]
     [InlineData("read_docs", """{"page": "sdk"}""", "- sdk/Campaign: ")]
     [InlineData("read_docs", """{"page": "activity"}""", "Activity.Writes(params string[] outputs)")]
     [InlineData("search_docs", """{"query": "ForEachFile"}""", "int max = 10000)")]

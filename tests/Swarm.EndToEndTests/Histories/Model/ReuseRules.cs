@@ -2,7 +2,7 @@ using Swarm.TestCampaign;
 
 namespace Swarm.EndToEndTests.Histories;
 
-/// <summary>Decides from the earlier rounds whether an activity runs, as docs/authors/resume.md says.</summary>
+/// <summary>Decides from the earlier rounds whether an activity runs, as docs/reference/steps.md says.</summary>
 internal sealed class ReuseRules
 {
     // Of a producer with more files, every file and their write order count.
