@@ -10,11 +10,11 @@
 #   ./bench.sh overlay [--data FOLDER] [--json FILE]
 #                                   also on the measured latencies of a folder (docs/design/overlay.md)
 #   ./bench.sh faults [--seeds N] [--only NAME,...] [--jobs N] [--within SECONDS] [--again] [--json FILE]
-#                                   harms real daemons (docs/design/fault-testing.md); goes on where it was interrupted
+#                                   harms real daemons (docs/design/testing.md); goes on where it was interrupted
 #   ./bench.sh fuzz [--seconds N] [--seed N] [--only TEXT]
 #                                   gives each parser's property tests random inputs for N seconds (default: 20), in 2 GiB
 #   ./bench.sh histories [--seeds N] [--from N] [--only FEATURE,...] [--open-faults] [--shrink N] [--replay PARTS]
-#                                   compares random campaigns on real daemons with a reference (docs/design/histories.md)
+#                                   compares random campaigns on real daemons with a reference (docs/design/testing.md)
 #
 # SWARM_PUBLISHED names a build to measure instead of compiling one. NATIVE_AGENT=false measures the program on .NET.
 # Exit codes: 0 measured · 1 the build or a measurement failed · 2 wrong usage, or something is missing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# ./bench.sh histories: plays random histories on real daemons (docs/design/histories.md), as an ordinary user.
+# ./bench.sh histories: plays random histories on real daemons (docs/design/testing.md), as an ordinary user.
 # It tests the command in SWARM_PUBLISHED if that is set, and otherwise publishes the checkout's.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -2,7 +2,7 @@ namespace Swarm.Model;
 
 /// <summary>
 /// What reuse compares in place of a call's description and generated files, which change with every edit of its
-/// program (docs/design/functions.md). The SDK computes it.
+/// program (docs/design/programs.md). The SDK computes it.
 /// </summary>
 /// <remarks>Replay depends on it: a change to what it replaces is a new replicated rule.</remarks>
 /// <param name="Values">A digest of the arguments, the captured values and the static data.</param>

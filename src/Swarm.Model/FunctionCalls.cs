@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Swarm.Model;
 
-/// <summary>What the SDK, the agent and the function host agree on (docs/design/functions.md).</summary>
+/// <summary>What the SDK, the agent and the function host agree on (docs/design/programs.md).</summary>
 internal static class FunctionCalls
 {
     internal const string Plugin = "function";

@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Says which values of functions travel in the log, and need no file (docs/design/functions.md).</summary>
+/// <summary>Says which values of functions travel in the log, and need no file (docs/design/programs.md).</summary>
 internal static class LoggedValues
 {
     /// <summary>The name of a value's file.</summary>

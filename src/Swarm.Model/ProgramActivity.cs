@@ -1,7 +1,7 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// What the SDK, the agent and the host agree on for a program in the swarm (docs/design/steering.md).
+/// What the SDK, the agent and the host agree on for a program in the swarm (docs/design/programs.md).
 /// </summary>
 internal static class ProgramActivity
 {

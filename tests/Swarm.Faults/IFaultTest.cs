@@ -3,7 +3,7 @@ namespace Swarm.Faults;
 /// <summary>A black-box test that injects a fault into real daemons and asserts on the outcome.</summary>
 internal interface IFaultTest
 {
-    /// <summary>Its number in docs/design/fault-testing.md.</summary>
+    /// <summary>Its number in docs/design/testing.md.</summary>
     int Number { get; }
 
     /// <summary>Its name, as <c>--only</c> takes it.</summary>

@@ -4,7 +4,7 @@ using Swarm.Faults.Scenarios;
 using Swarm.Faults.Sites;
 
 // --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See
-// docs/design/fault-testing.md.
+// docs/design/testing.md.
 if (FaultOptions.Parse(args) is not { } options)
 {
     Console.Error.WriteLine(FaultOptions.Usage);

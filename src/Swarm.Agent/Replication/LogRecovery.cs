@@ -13,7 +13,7 @@ namespace Swarm.Agent.Replication;
 
 /// <summary>
 /// Turns a stopped agent's copy of the log into a single broker: a replica's store when a majority of the replicas is
-/// gone for good, or the standby's backup when the broker's host is (docs/design/replication.md).
+/// gone for good, or the standby's backup when the broker's host is (docs/design/log.md).
 /// </summary>
 public static class LogRecovery
 {

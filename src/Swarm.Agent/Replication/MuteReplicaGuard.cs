@@ -6,7 +6,7 @@ namespace Swarm.Agent.Replication;
 
 /// <summary>
 /// Restarts this agent's replica if the cluster does not receive its Raft messages. A race at the start of nats-server
-/// 2.10.27 can leave a process that follows the leader but never votes or acknowledges (docs/design/replication.md).
+/// 2.10.27 can leave a process that follows the leader but never votes or acknowledges.
 /// </summary>
 /// <remarks>The fault lasts as long as the process, so one that has been heard is not checked again.</remarks>
 internal sealed class MuteReplicaGuard(TimeProvider time, ILogger log)

@@ -11,7 +11,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Replication;
 
 /// <summary>
-/// Carries out this agent's part of the replica set in the log (docs/design/replication.md). Each pass looks only at
+/// Carries out this agent's part of the replica set in the log (docs/design/log.md). Each pass looks only at
 /// that set and at the state folder, so a process that is killed at any step is continued by the next one.
 /// </summary>
 internal sealed class ReplicationController(

@@ -5,7 +5,7 @@ namespace Swarm.Core.Policies;
 
 /// <summary>
 /// The cost of a plan: the weighted sum of the logarithms of five times. With equal weights, one percent of one
-/// objective is thus worth one percent of another, whatever their scales (docs/design/policies.md).
+/// objective is thus worth one percent of another, whatever their scales (docs/design/scheduling.md).
 /// </summary>
 internal sealed class PlanCost
 {

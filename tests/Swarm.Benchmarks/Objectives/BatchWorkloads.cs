@@ -2,7 +2,7 @@ using Swarm.Simulation.Scheduling;
 
 namespace Swarm.Benchmarks.Objectives;
 
-/// <summary>Seeded workloads for a cluster of 256 nodes and 2,048 GB (docs/design/policies.md).</summary>
+/// <summary>Seeded workloads for a cluster of 256 nodes and 2,048 GB (docs/design/scheduling.md).</summary>
 internal static class BatchWorkloads
 {
     internal const int Nodes = 256;

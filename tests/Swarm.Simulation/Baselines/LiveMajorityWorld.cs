@@ -13,7 +13,7 @@ namespace Swarm.Simulation.Baselines;
 /// <remarks>
 /// The rules follow the PBFT engine of SWARM+ (arXiv 2603.19431, and its sources of November 2026). Where its versions
 /// or settings differ, the model takes the better one: a death is detected at once, a live agent is never suspected,
-/// and an undecided job is proposed again after a minute. See docs/design/published-models.md.
+/// and an undecided job is proposed again after a minute. See docs/design/scheduling.md.
 /// </remarks>
 internal sealed class LiveMajorityWorld
 {

@@ -9,7 +9,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Campaigns;
 
-/// <summary>Handles the requests of the program of an open campaign (docs/design/steering.md).</summary>
+/// <summary>Handles the requests of the program of an open campaign (docs/design/programs.md).</summary>
 internal sealed class ProgramRequestHandler(
     LocalAgentInfo facts,
     ICoreReader reader,

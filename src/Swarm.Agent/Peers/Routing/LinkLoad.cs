@@ -5,7 +5,7 @@ namespace Swarm.Agent.Peers.Routing;
 
 /// <summary>
 /// Bounds what an agent with many links spends on testing and reopening them. Otherwise late answers cause handshakes,
-/// which make more answers late (docs/design/routing.md#large-swarms). Thread-safe.
+/// which make more answers late (docs/design/overlay.md#large-swarms). Thread-safe.
 /// </summary>
 internal sealed class LinkLoad(PeerOptions options, TimeProvider time)
 {

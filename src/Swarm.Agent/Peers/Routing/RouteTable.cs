@@ -4,7 +4,7 @@ using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Peers.Routing;
 
-/// <summary>An agent's routes to the members and the log; see docs/design/routing.md. Thread-safe.</summary>
+/// <summary>An agent's routes to the members and the log; see docs/design/overlay.md. Thread-safe.</summary>
 internal sealed class RouteTable : IAsyncDisposable
 {
     /// <summary>The target that stands for the log. No agent can have this name.</summary>

@@ -4,7 +4,7 @@ using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core.Local.Runs;
 
-// An agent is stalled when its runs take much longer than the prefetching assumed (docs/design/placement.md).
+// An agent is stalled when its runs take much longer than the prefetching assumed (docs/design/scheduling.md).
 internal sealed partial class LocalRunQueue
 {
     private Instant _startedAt;

@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The attempts that their holders give back before the start, from protocol 24 (docs/design/placement.md).
+// The attempts that their holders give back before the start, from protocol 24 (docs/design/scheduling.md).
 internal sealed partial class CampaignLedger
 {
     /// <summary>

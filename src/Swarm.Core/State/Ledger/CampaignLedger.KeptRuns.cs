@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The runs that outlive their attempts, from protocol 24 (docs/design/membership.md). The end of a lease lets others
+// The runs that outlive their attempts, from protocol 24 (docs/design/attempts.md). The end of a lease lets others
 // take the work. Until one has, the agent is not told to end its run, and gets the next attempt if it returns.
 // An agent keeps the leases of its workers itself, and reports their ends and the returns.
 internal sealed partial class CampaignLedger

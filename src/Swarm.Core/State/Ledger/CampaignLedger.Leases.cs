@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The attempts of unreachable agents, from protocol 20 (docs/design/membership.md). The end of a lease is the attempt's
+// The attempts of unreachable agents, from protocol 20 (docs/design/attempts.md). The end of a lease is the attempt's
 // report deadline, so a committee revokes it like any other. Only a report of a member ends an absence.
 internal sealed partial class CampaignLedger
 {

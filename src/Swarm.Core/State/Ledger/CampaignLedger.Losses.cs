@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The transitions after an agent has reported lost results, from protocol 10 (docs/design/protocol.md).
+// The transitions after an agent has reported lost results, from protocol 10 (docs/design/attempts.md).
 internal sealed partial class CampaignLedger
 {
     // The wait for an absent holder is a tenth of the time that recomputing takes, within these bounds.

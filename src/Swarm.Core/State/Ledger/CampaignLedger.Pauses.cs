@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// An activity with a pause stays out of the ready set until its time (docs/design/steering.md).
+// An activity with a pause stays out of the ready set until its time (docs/design/programs.md).
 internal sealed partial class CampaignLedger
 {
     // The activities that pause now.

@@ -4,7 +4,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The transitions of a campaign that is open for the appends of its program (docs/design/steering.md).
+// The transitions of a campaign that is open for the appends of its program (docs/design/programs.md).
 internal sealed partial class CampaignLedger
 {
     /// <summary>Applies an append, whole or not at all.</summary>

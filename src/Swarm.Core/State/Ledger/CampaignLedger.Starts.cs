@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The activities that start at most once (docs/design/steering.md). An agent starts one only after the log has granted
+// The activities that start at most once (docs/design/programs.md). An agent starts one only after the log has granted
 // that to its attempt.
 internal sealed partial class CampaignLedger
 {

@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// The transitions of activities that can run without some of their parents, from protocol 12 (docs/design/protocol.md).
+// The transitions of activities that can run without some of their parents, from protocol 12.
 internal sealed partial class CampaignLedger
 {
     /// <summary>Whether an activity only waits for a parent to end, however it ends.</summary>

@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-// From protocol 20, work that meets an outage waits outside the ready set until a deadline (docs/design/waiting.md).
+// From protocol 20, work that meets an outage waits outside the ready set until a deadline (docs/design/attempts.md).
 internal sealed partial class CampaignLedger
 {
     // The view shows when an absent agent returns, so nothing has to probe for it.
