@@ -13,6 +13,7 @@ namespace Swarm.Cli.Compilation;
 /// <remarks>
 /// It cannot give a stale result: each request has all its sources, and each build of Swarm has a socket of its own.
 /// It may end at any time, since a command that gets no answer starts another.
+/// The socket is a file of the user's, because a sandboxed step could take the name of an abstract socket.
 /// </remarks>
 internal static class CompilerServer
 {

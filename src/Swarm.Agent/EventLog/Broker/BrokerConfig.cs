@@ -52,6 +52,7 @@ internal sealed record BrokerConfig(
     // Swarm certificates name no host, so "insecure" turns the host name check off. Both ends of a route accept only
     // the pinned keys, which also keeps out every other certificate of the swarm's CA.
     // A server refuses a second route to a peer, so the pings must end a dead one before TCP's backoff has grown long.
+    // Route pooling is off as a precaution: lost acknowledgements were first seen with it (see MuteReplicaGuard).
     private string Routes() => Cluster is null ? "" : string.Create(CultureInfo.InvariantCulture, $$"""
         system_account: SYS
         cluster {

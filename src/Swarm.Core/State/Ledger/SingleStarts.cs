@@ -9,6 +9,10 @@ internal sealed class SingleStarts
     private readonly SortedSet<int> _allowed = [];
 
     /// <summary>Another campaign that has taken over the right to start them, by resuming; null for none.</summary>
+    /// <remarks>
+    /// Archived campaigns are not in memory, so a campaign cannot see the starts of those that resume it or its
+    /// ancestors. Only the first campaign that resumes another therefore gets that right.
+    /// </remarks>
     internal CampaignId? Rival { get; set; }
 
     internal bool IsEmpty => _used.Count == 0 && _allowed.Count == 0 && Rival is null;
