@@ -15,9 +15,7 @@ internal static class SwarmCommands
     internal static RootCommand Create(CommandBinder binder)
     {
         binder.CompleteAgents();
-        RootCommand root = new(
-            "Swarm: decentralized science workflows. To begin: 'swarm campaign new NAME', then 'swarm campaign run "
-            + "NAME/campaign.cs --local'.")
+        RootCommand root = new("Swarm runs scientific workflows on one machine or on many")
         {
             binder.Output,
             binder.Agent,

@@ -40,7 +40,7 @@ public sealed class HandoverTests(TestPrograms programs, ITestOutputHelper outpu
 
     [Theory]
     [InlineData("--help", "swarm [command]")]
-    [InlineData("-o json campaign --help", "run <")]
+    [InlineData("-o json campaign --help", "Create a starter campaign")]
     [InlineData("campaign rnu", "did you mean 'run'")]
     public async Task Help_and_hints_know_all_commands(string words, string expected)
     {

@@ -26,7 +26,7 @@ internal static class InitCommand
         };
         Option<string> owner = new("--owner")
         {
-            Description = "Your user name, as the swarm's founder and operator",
+            Description = "Your user name, as the swarm's founder and operator (default: your account's name)",
             HelpName = "NAME",
             DefaultValueFactory = _ => UserCommand.NameOfAccount(),
         };

@@ -30,6 +30,7 @@ internal sealed class ReplayOptions
         Option<double> scale = new(name)
         {
             Description = $"For a WfFormat instance: multiplies the recorded {what}",
+            HelpName = "FACTOR",
             DefaultValueFactory = _ => 1,
         };
         scale.Validators.Add(result =>

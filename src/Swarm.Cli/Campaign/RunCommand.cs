@@ -67,8 +67,8 @@ internal static class RunCommand
         };
         Option<string?> results = new("--results")
         {
-            Description = "Save the results as they complete: the saved outputs at their places in DIR, and the "
-                + "unread ones as DIR/ACTIVITY/...; for a Pegasus workflow, the staged-out files as DIR/NAME",
+            Description = "Save the results in DIR as they complete. An output that nothing reads and that has no "
+                + "place of its own goes to DIR/ACTIVITY/; a file that a Pegasus job stages out goes to DIR/NAME",
             HelpName = "DIR",
         };
         ReplayOptions replay = new();

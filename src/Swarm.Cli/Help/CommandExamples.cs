@@ -7,14 +7,14 @@ internal static class CommandExamples
 {
     private static readonly string[] s_all =
     [
+        "swarm campaign new first",
+        "swarm campaign run first/campaign.cs --local --results out",
         "swarm init",
         "swarm init --name instrument --service --set fabric.root=/data",
         "swarm invite hpc --trusted",
         "swarm invite ann --user --valid 1d",
         "swarm join",
         "swarm join --service --address hub.example.org:7411",
-        "swarm campaign new first",
-        "swarm campaign run first/campaign.cs --local --results out",
         "swarm campaign run campaign.cs --resume",
         "swarm campaign run workflow.yml --site condorpool=tag:cluster --results out",
         "swarm campaign run campaign.cs --agent hpc --detach -- samples.csv",

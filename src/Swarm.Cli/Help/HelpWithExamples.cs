@@ -4,8 +4,8 @@ using System.CommandLine.Invocation;
 
 namespace Swarm.Cli.Help;
 
-/// <summary>Prints the standard help of a command, followed by its examples.</summary>
-internal sealed class HelpWithExamples(HelpAction standard) : SynchronousCommandLineAction
+/// <summary>The action of <c>--help</c>: prints the overview, or a command's help with its examples.</summary>
+internal sealed class HelpWithExamples : SynchronousCommandLineAction
 {
     /// <inheritdoc/>
     public override bool ClearsParseErrors => true;
@@ -13,8 +13,7 @@ internal sealed class HelpWithExamples(HelpAction standard) : SynchronousCommand
     /// <summary>Replaces the action of <c>--help</c> for the root and every command below it.</summary>
     internal static RootCommand AddTo(RootCommand root)
     {
-        HelpOption help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpWithExamples((HelpAction)help.Action!);
+        root.Options.OfType<HelpOption>().Single().Action = new HelpWithExamples();
         return root;
     }
 
@@ -26,34 +25,8 @@ internal sealed class HelpWithExamples(HelpAction standard) : SynchronousCommand
     public override int Invoke(ParseResult parseResult)
     {
         Command command = parseResult.CommandResult.Command;
-        int exitCode = InvokeWithoutShadowed(parseResult, command);
-        string[] examples = [.. CommandExamples.Of(PathOf(command), command.Subcommands.Count > 0)];
-        if (examples.Length > 0)
-        {
-            parseResult.InvocationConfiguration.Output.WriteLine(
-                $"Examples:\n{string.Join('\n', examples.Select(example => $"  {example}"))}");
-        }
-
-        return exitCode;
-    }
-
-    // A command's own option takes the alias that it shares with a global one, as '-a' in 'swarm agent list'.
-    private int InvokeWithoutShadowed(ParseResult parseResult, Command command)
-    {
-        (Option Option, string Alias)[] shadowed =
-        [
-            .. from option in parseResult.RootCommandResult.Command.Options.Except(command.Options)
-               from alias in option.Aliases.Intersect(command.Options.SelectMany(own => own.Aliases))
-               select (option, alias),
-        ];
-        Array.ForEach(shadowed, one => one.Option.Aliases.Remove(one.Alias));
-        try
-        {
-            return standard.Invoke(parseResult);
-        }
-        finally
-        {
-            Array.ForEach(shadowed, one => one.Option.Aliases.Add(one.Alias));
-        }
+        parseResult.InvocationConfiguration.Output.WriteLine(
+            command is RootCommand ? HelpOverview.Text : HelpPage.Of(command, parseResult.RootCommandResult.Command));
+        return 0;
     }
 }

@@ -51,7 +51,7 @@ internal sealed class TriggerOptions
 
     private readonly Option<string?> _cron = new("--cron")
     {
-        Description = "Start a campaign on this schedule, such as '30 2 * * *' or @hourly",
+        Description = "Start a campaign on a schedule like '30 2 * * *' or @hourly",
         HelpName = "SCHEDULE",
     };
 

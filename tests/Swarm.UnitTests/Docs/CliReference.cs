@@ -12,7 +12,7 @@ internal static class CliReference
         StringBuilder page = new(GeneratedPage.Header("Command line"));
         page.Append("`swarm COMMAND --help` prints the same text. See also the [exit codes](exit-codes.md).\n\n");
         page.Append("Every command takes these options. Where a command has its own `-a`, write `--agent`.\n\n");
-        AppendTable(page, root.Options.Where(option => option.Recursive).Select(Row));
+        AppendTable(page, root.Options.Where(option => option.Recursive).Select(option => HelpRow.Of(option, [])));
         foreach (Command command in Commands(root).Skip(1))
         {
             string path = HelpWithExamples.PathOf(command);
@@ -33,32 +33,22 @@ internal static class CliReference
 
     private static void AppendUsage(StringBuilder page, Command command, string path)
     {
-        Argument[] arguments = [.. command.Arguments.Where(argument => !argument.Hidden)];
-        page.Append($"```text\n{string.Join(' ', [path, .. arguments.Select(Usage), "[options]"])}\n```\n\n");
+        page.Append($"```text\n{HelpPage.UsageOf(command)}\n```\n\n");
+        ILookup<bool, HelpSection> byEveryday =
+            OptionSections.Of(command).ToLookup(section => section.Heading == OptionSections.Everyday);
         AppendTable(
             page,
-            arguments.Select(argument => (argument.Name, argument.Description ?? ""))
-                .Concat(command.Options.Where(option => !option.Hidden).Select(Row)));
+            HelpPage.ArgumentsOf(command).Select(HelpRow.Of).Concat(byEveryday[true].SelectMany(first => first.Rows)));
+        foreach (HelpSection section in byEveryday[false])
+        {
+            page.Append($"{section.Heading}:\n\n");
+            AppendTable(page, section.Rows);
+        }
+
         page.Append($"```console\n{string.Concat(CommandExamples.Of(path, false).Select(one => $"$ {one}\n"))}```\n\n");
     }
 
-    private static string Usage(Argument argument)
-    {
-        string name = argument.Name + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
-        return argument.Arity.MinimumNumberOfValues == 0 || argument.HasDefaultValue ? $"[{name}]" : name;
-    }
-
-    private static (string Name, string Description) Row(Option option)
-    {
-        bool isFlag = option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0;
-        string names = string.Join(", ", option.Aliases.Where(alias => alias[0] == '-').Order().Append(option.Name));
-        string value = isFlag ? "" : $" {option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant()}";
-        string fallback = !isFlag && option.HasDefaultValue && option.GetDefaultValue() is { } given and not Array
-            ? $" (default: {given})" : "";
-        return (names + value, option.Description + fallback);
-    }
-
-    private static void AppendTable(StringBuilder page, IEnumerable<(string Name, string Description)> rows)
+    private static void AppendTable(StringBuilder page, IEnumerable<HelpRow> rows)
     {
         string body = string.Concat(rows.Select(row =>
             $"| `{row.Name.Replace('|', '/')}` | {GeneratedPage.Escape(row.Description)} |\n"));
