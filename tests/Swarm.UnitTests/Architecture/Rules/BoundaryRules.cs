@@ -15,6 +15,7 @@ internal static class BoundaryRules
         Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Agent/Rpc/ServerErrorInterceptor.cs", "src/Swarm.Cli/Program.cs",
     ];
 
+    private const string QueuePage = "src/QUEUES.md";
     private const string Loop = "src/Swarm.Agent/Loop/AgentLoop.cs";
 
     private const string Queue =
@@ -64,7 +65,7 @@ internal static class BoundaryRules
                 SourceTree.Of((Loop, "try { } catch (Exception e) { }")),
             ],
         },
-        new("Every queue has a bound and a row in ARCHITECTURE.md", Queues)
+        new("Every queue has a bound and a row in src/QUEUES.md", Queues)
         {
             Bad =
             [
@@ -103,7 +104,7 @@ internal static class BoundaryRules
 
     private static IEnumerable<string> Queues(SourceTree tree)
     {
-        MarkdownRow[] rows = [.. MarkdownTable.In(tree.Find("ARCHITECTURE.md")?.Text ?? "", "File", "Bound")];
+        MarkdownRow[] rows = [.. MarkdownTable.In(tree.Find(QueuePage)?.Text ?? "", "File", "Bound")];
         foreach (SourceFile file in tree.Sources)
         {
             string place = $"`{file.Path.Replace("src/Swarm.", "", StringComparison.Ordinal)}`";
@@ -112,7 +113,7 @@ internal static class BoundaryRules
             {
                 if (match.Value.Contains("Unbounded") || !isListed)
                 {
-                    string what = isListed ? "give it a bound" : $"ARCHITECTURE.md has no row with a bound for {place}";
+                    string what = isListed ? "give it a bound" : $"{QueuePage} has no row with a bound for {place}";
                     yield return file.At(match.Index, what);
                 }
             }
@@ -122,11 +123,11 @@ internal static class BoundaryRules
         {
             if (tree.Find($"src/Swarm.{row["File"].Trim('`')}") is null)
             {
-                yield return $"ARCHITECTURE.md: {row["File"]} no longer exists";
+                yield return $"{QueuePage}: {row["File"]} no longer exists";
             }
         }
     }
 
     private static (string Path, string Text) Page(string file, string bound) =>
-        ("ARCHITECTURE.md", $"| Queue | File | Bound |\n| --- | --- | --- |\n| q | `{file}` | {bound} |\n");
+        (QueuePage, $"| Queue | File | Bound |\n| --- | --- | --- |\n| q | `{file}` | {bound} |\n");
 }
