@@ -13,10 +13,6 @@ validation:
   unrecognized_links: warn
   anchors: warn
 
-# The index of the decisions links to each record.
-not_in_nav: |
-  /design/decisions/0*.md
-
 nav:
   - Home: index.md
   - Tutorials:
@@ -31,107 +27,74 @@ nav:
       - tutorials/own-policy.md
   - Authors:
       - authors/concepts.md
+      - authors/writing.md
       - authors/pipelines.md
       - authors/functions.md
       - authors/steering.md
-      - authors/nextflow-snakemake.md
-      - authors/writing.md
       - authors/running.md
       - authors/debugging.md
-      - authors/testing.md
-      - authors/dashboard.md
-      - authors/analysis.md
-      - authors/provenance.md
-      - authors/local.md
-      - authors/assistants.md
-      - authors/sample-sheets.md
-      - authors/approvals.md
-      - authors/survivors.md
-      - authors/hooks.md
-      - authors/resume.md
-      - authors/triggers.md
-      - authors/scheduling.md
       - authors/data.md
-      - authors/external-data.md
-      - authors/waiting.md
-      - authors/sites.md
-      - authors/limits.md
       - authors/environments.md
       - authors/batch.md
-      - authors/engines.md
-      - authors/pegasus.md
-      - authors/pegasus-commands.md
-      - authors/pegasus-sites.md
-      - authors/wfformat.md
+      - authors/triggers.md
+      - authors/migrating.md
   - Operators:
       - operators/install.md
       - operators/agents.md
-      - operators/manual-setup.md
       - operators/network.md
-      - operators/proxy.md
       - operators/security.md
-      - operators/certificates.md
-      - operators/authorisation.md
+      - operators/clusters.md
       - operators/sites.md
-      - operators/broker.md
-      - operators/replication.md
-      - operators/checkpoints.md
-      - operators/policy.md
-      - operators/external-broker.md
       - operators/storage.md
-      - operators/movers.md
-      - operators/isolation.md
-      - operators/environments.md
-      - operators/batch-sites.md
-      - operators/login-nodes.md
-      - operators/workers.md
-      - operators/monitoring.md
-      - operators/outages.md
-      - operators/upgrade.md
       - operators/backup.md
+      - operators/upgrade.md
+      - operators/monitoring.md
       - operators/troubleshooting.md
-      - operators/lab.md
-      - operators/experiments.md
-      - operators/fabric.md
-      - operators/llm-experiments.md
   - Reference:
       - reference/cli.md
-      - reference/configuration.md
-      - reference/sdk.md
-      - reference/activities.md
-      - reference/blocks.md
-      - reference/sub-campaigns.md
-      - reference/grpc.md
-      - reference/limits.md
+      - reference/glossary.md
       - reference/error-codes.md
       - reference/exit-codes.md
+      - reference/limits.md
+      - reference/steps.md
+      - reference/functions.md
+      - reference/sdk.md
+      - reference/batch.md
+      - reference/triggers.md
+      - reference/external-data.md
+      - reference/hooks.md
+      - reference/analysis.md
+      - reference/pegasus.md
+      - reference/testing.md
+      - reference/assistants.md
+      - reference/blocks.md
+      - reference/configuration.md
+      - reference/certificates.md
+      - reference/authorisation.md
+      - reference/isolation.md
+      - reference/workers.md
+      - reference/broker.md
       - reference/metrics.md
+      - reference/policy.md
+      - reference/manual-setup.md
+      - reference/experiments.md
       - reference/plugins.md
       - reference/plugin-protocol.md
       - reference/plugin-api.md
       - reference/policy-api.md
-      - reference/pilots.md
-      - reference/glossary.md
+      - reference/grpc.md
       - compatibility.md
       - not-supported.md
       - benchmarks.md
       - published-experiments.md
   - Design:
       - design/architecture.md
-      - design/attempts.md
-      - design/functions.md
-      - design/steering.md
-      - design/waiting.md
-      - design/protocol.md
+      - design/log.md
       - design/membership.md
-      - design/replication.md
-      - design/checkpoints.md
-      - design/placement.md
-      - design/policies.md
-      - design/published-models.md
+      - design/protocol.md
+      - design/attempts.md
+      - design/scheduling.md
       - design/overlay.md
-      - design/routing.md
-      - design/simulation.md
-      - design/fault-testing.md
-      - design/histories.md
-      - design/decisions/README.md
+      - design/programs.md
+      - design/testing.md
+      - design/decisions.md
