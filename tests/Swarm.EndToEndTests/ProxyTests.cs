@@ -65,6 +65,25 @@ public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server", "ip", "tinyproxy", AsRoot = true)]
+    public async Task A_host_joins_through_the_proxy_of_its_settings()
+    {
+        await using TestHome pc = new();
+        await using ChildProgram join = ChildProgram.Start(
+            [
+                .. _hosts.Prefix("inside"), .. SwarmBinary.Command, "join", "--port", "0",
+                "--set", $"peers.proxy={ProxyUrl}", "--set", "peers.proxyUser=ann",
+                "--set", $"peers.proxyPasswordFile={Home.File("password")}",
+            ],
+            [.. pc.Variables],
+            pc.Folder,
+            (await _swarm.RunAsync("invite", "pc")).AssertSuccess().Output);
+
+        CommandResult joined = await join.WaitAsync(2 * TestHome.CommandTimeout);
+
+        Assert.True(joined.ExitCode == 0, joined.Error);
+    }
+
+    [RequiresTool("nats-server", "ip", "tinyproxy", AsRoot = true)]
     public async Task A_refusal_names_its_remedy_and_never_the_password()
     {
         (await _swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();

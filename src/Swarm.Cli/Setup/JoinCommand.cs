@@ -68,8 +68,8 @@ internal static class JoinCommand
         bool isTrusted = invitation.Kind == PrincipalKind.Issuer;
         HostSetup setup = new(options.CommandLine.With("Name", name), options.AsService, context);
         await setup.PrepareAsync(member, isTrusted, cancellationToken);
-        EnrolmentReport enrolled = await HostEnrolment.JoinAsync(
-            request with { Folder = setup.Config.StateFolder }, context.Time, cancellationToken);
+        request = request with { Folder = setup.Config.StateFolder, Peers = setup.Options.Peers };
+        EnrolmentReport enrolled = await HostEnrolment.JoinAsync(request, context.Time, cancellationToken);
         if (await setup.StartAsync(cancellationToken) is not ExitCode.Done and int code)
         {
             context.Terminal.WriteMessage(

@@ -70,7 +70,7 @@ public static class HostEnrolment
 
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
         EnrolmentResult enrolled =
-            await RequestAsync(token, member, keys.Request(request.Name), time, cancellationToken);
+            await RequestAsync(token, member, request.Peers, keys.Request(request.Name), time, cancellationToken);
         InvitationParcel? parcel = invitation?.Open(enrolled.Parcel);
         CertificateVerdict verdict =
             parcel is null ? keys.Save(enrolled, token.Authority) : keys.Save(enrolled, token, parcel);
@@ -90,13 +90,14 @@ public static class HostEnrolment
     private static async Task<EnrolmentResult> RequestAsync(
         EnrolmentToken token,
         string? member,
+        PeerOptions? configured,
         EnrolmentRequest request,
         TimeProvider time,
         CancellationToken cancellationToken)
     {
         if (!token.IsFolder)
         {
-            PeerOptions peers = PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
+            PeerOptions peers = configured ?? PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
 
             // Either host may be overloaded. The same key may redeem a token again.
             for (int tries = 1; ; tries++)

@@ -1,3 +1,5 @@
+using Swarm.Agent.Configuration;
+
 namespace Swarm.Agent.Peers.Enrolment;
 
 /// <summary>The parameters of an enrolment.</summary>
@@ -8,6 +10,9 @@ public sealed record HostEnrolmentRequest(string Token, string Name, string Fold
 {
     /// <summary>Where this host reaches any member, as <c>host:port</c>; null for the issuer in the token.</summary>
     public string? Address { get; init; }
+
+    /// <summary>The settings of the new agent, such as its proxy; null to read the proxy from the variables.</summary>
+    public PeerOptions? Peers { get; init; }
 
     /// <summary>Omits the token.</summary>
     public override string ToString() => $"enrolment of {Name}";
