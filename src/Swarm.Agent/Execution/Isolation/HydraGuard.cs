@@ -1,6 +1,5 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
-using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Isolation;
 
