@@ -39,7 +39,8 @@ public sealed class PackageServiceTests : IAsyncLifetime
         "systemd",
         """
         POSTINST='[ -e $work/killed ] || { touch $work/killed; kill -KILL 0; }' package new 1
-        if setsid --wait "$install" new; then exit 1; fi
+        # The pipe ends when the killed dpkg has exited too, and so has released its lock.
+        if setsid --wait "$install" new | cat; then exit 1; fi
         test -e killed
         test ! -e /usr/sbin/policy-rc.d
         dpkg --configure -a
