@@ -24,6 +24,14 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
     internal static Metric SelectionP95 { get; } = new(
         "selection_p95_s", "Selection latency, p95", "s", "Its 95th percentile.");
 
+    internal static Metric AssignmentMedian { get; } = new(
+        "assignment_p50_s", "Arrival to assignment, median", "s",
+        "From a job's planned submission to its first assignment. It includes the time for which a fault blocks the "
+        + "submission.");
+
+    internal static Metric AssignmentP95 { get; } = new(
+        "assignment_p95_s", "Arrival to assignment, p95", "s", "Its 95th percentile.");
+
     internal static Metric Wait { get; } = new(
         "wait_mean_s", "Wait until start, mean", "s",
         "From ready to started, for attempts that completed. It includes the queue at the agent.");
@@ -128,6 +136,7 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
         CutOffOwnRate, CutOffAgentsRate, Detection, Recovery, Idle, IdleCores, Messages, ConsensusMessages,
         WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio, MovedBytes, PolicyFallbacks, Turnaround,
         PolicyChoices, LostWork, LostToOutages, AgreedView, MembershipMessages, MembershipPeak, MembershipBytes,
+        AssignmentMedian, AssignmentP95,
     ];
 
     /// <summary>The title with the unit.</summary>

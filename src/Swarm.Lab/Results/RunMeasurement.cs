@@ -116,6 +116,17 @@ internal sealed class RunMeasurement
             Metric.Turnaround,
             completed.DistinctBy(one => (one.Assignment.Campaign, one.Assignment.Job))
                 .Average(one => (double?)one.Ended - due.GetValueOrDefault(one.Assignment.Campaign)));
+        if (_plan.Setup.Workload.Rate > 0)
+        {
+            double[] waits =
+            [
+                .. _attempts.GroupBy(one => (one.Assignment.Campaign, one.Assignment.Job))
+                    .Select(job => job.Min(one => one.Assigned) - due.GetValueOrDefault(job.Key.Campaign)).Order(),
+            ];
+            Set(Metric.AssignmentMedian, Statistics.Percentile(waits, 0.5));
+            Set(Metric.AssignmentP95, Statistics.Percentile(waits, 0.95));
+        }
+
         if (_plan.Setup.Workload.At.Count > 0)
         {
             Set(Metric.Start, completed.Average(one => one.Began - due[one.Assignment.Campaign]));

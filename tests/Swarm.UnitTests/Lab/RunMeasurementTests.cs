@@ -62,6 +62,19 @@ public sealed class RunMeasurementTests
         Assert.Equal(expected, RunMeasurement.Measure(s_plan, s_plan.DrawWorkload(), s_run).Metrics[key], 5);
 
     [Fact]
+    public void The_time_to_assignment_includes_a_blocked_submission_and_no_later_attempt()
+    {
+        RunPlan plan = RunPlan.Draw(s_plan.Setup with { Workload = new() { Jobs = 2, Rate = 2 } }, seed: 1);
+        RunRecord late =
+            s_run with { Events = [.. s_run.Events.Select(one => one with { Seconds = one.Seconds + 60 })] };
+
+        IReadOnlyDictionary<string, double> metrics = RunMeasurement.Measure(plan, plan.DrawWorkload(), late).Metrics;
+
+        Assert.Equal(
+            (1, 61, 61), (metrics["selection_p95_s"], metrics["assignment_p50_s"], metrics["assignment_p95_s"]));
+    }
+
+    [Fact]
     public void The_audit_finds_lost_repeated_and_invented_results()
     {
         Assert.Empty(Audit(s_run));
