@@ -105,6 +105,16 @@ if [ "$list" = no ] && [ "$peers" = yes ] && [ ! -e artifacts/peers/complete ] &
     || { tail -n 5 artifacts/peers.log >&2; echo "install.sh: Ray and Parsl were not installed" >&2; }
 fi
 
+# Jupyter's proxy, through which a browser test opens the dashboard.
+jupyter=artifacts/tools/jupyter
+if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $jupyter/complete ] && command -v micromamba >/dev/null; then
+  echo "Installing jupyter-server-proxy from conda-forge (log: artifacts/jupyter.log)" >&2
+  rm -rf $jupyter
+  micromamba create -y -p "$PWD/$jupyter" -c conda-forge --override-channels jupyter-server-proxy >artifacts/jupyter.log 2>&1 \
+    && touch $jupyter/complete \
+    || { tail -n 5 artifacts/jupyter.log >&2; echo "install.sh: jupyter-server-proxy was not installed" >&2; }
+fi
+
 # Replication needs a newer nats-server than Debian 12 has.
 if [ "$list" = no ] && { [ "$tests" = yes ] || [ "$peers" = yes ]; }; then
   mkdir -p artifacts

@@ -21,6 +21,9 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>The C library of RHEL 8, from conda-forge. Its loader and other parts are beside it.</summary>
     public const string OldGlibc = "conda-forge/old-glibc/libc-2.28.so";
 
+    /// <summary>A Python that has Jupyter's server and jupyter-server-proxy, from conda-forge.</summary>
+    public const string JupyterPython = "jupyter/bin/python3";
+
     /// <summary>The server of llama.cpp, from conda-forge.</summary>
     public const string LlamaServer = "llama/bin/llama-server";
 
@@ -61,7 +64,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     private static readonly string[] s_condaForgeTools =
     [
         ForgePython, PegasusPython, LlamaServer, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba",
-        "parsl-perf", "prov-convert", "weed",
+        "parsl-perf", "prov-convert", "weed", JupyterPython,
     ];
 
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);

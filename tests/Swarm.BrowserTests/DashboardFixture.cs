@@ -8,6 +8,9 @@ public sealed class DashboardFixture : IAsyncLifetime
 {
     internal const string Markup = "<img src=x onerror=alert(1)>";
 
+    /// <summary>A name that the browser resolves to the loopback address.</summary>
+    internal const string PortalHost = "portal.test";
+
     // A PNG image of one pixel.
     internal const string Png =
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
@@ -49,7 +52,11 @@ public sealed class DashboardFixture : IAsyncLifetime
         Browser = await _playwright.Chromium.LaunchAsync(new()
         {
             ExecutablePath = RequiresToolAttribute.Find("chromium"),
-            Args = ["--disable-gpu", "--disable-background-networking", "--no-proxy-server"],
+            Args =
+            [
+                "--disable-gpu", "--disable-background-networking", "--no-proxy-server",
+                $"--host-resolver-rules=MAP {PortalHost} 127.0.0.1",
+            ],
         });
         await Swarm.WaitForEndAsync(Campaign, "solo");
     }

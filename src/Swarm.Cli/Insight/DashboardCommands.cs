@@ -9,6 +9,7 @@ internal static class DashboardCommands
     [
         "swarm dashboard",
         "swarm dashboard --agent hpc,instrument --port 8080 --no-browser",
+        "swarm dashboard --public-url https://hub.example.org/user/ada/proxy/{port}/",
         "swarm campaign report last --to report.html",
         "swarm campaign graph last --to graph.svg",
         "swarm campaign graph campaign.cs --format mermaid",

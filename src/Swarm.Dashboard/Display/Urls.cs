@@ -3,7 +3,23 @@ namespace Swarm.Dashboard.Display;
 /// <summary>Builds the dashboard's URLs. Every value is escaped.</summary>
 public static class Urls
 {
-    public static string Campaign(string id) => $"/campaigns/{Uri.EscapeDataString(id)}";
+    private static readonly AsyncLocal<string?> s_prefix = new();
+
+    /// <summary>The list of campaigns.</summary>
+    public static string Home => $"{Prefix}/";
+
+    public static string Agents => $"{Prefix}/swarm";
+
+    /// <summary>The path under which a proxy shows the dashboard, for the current request; usually empty.</summary>
+    internal static string Prefix
+    {
+        get => s_prefix.Value ?? "";
+        set => s_prefix.Value = value;
+    }
+
+    public static string Asset(string name) => $"{Prefix}/assets/{name}";
+
+    public static string Campaign(string id) => $"{Prefix}/campaigns/{Uri.EscapeDataString(id)}";
 
     public static string Activities(string campaign) => $"{Campaign(campaign)}/activities";
 
@@ -11,14 +27,16 @@ public static class Urls
 
     public static string Activity(string campaign, int index) => $"{Campaign(campaign)}/activities/{index}";
 
-    public static string Download(OutputFile file) => $"/files/{file.Digest}".With("name", RefPath.BaseName(file.Path));
+    public static string Download(OutputFile file) =>
+        $"{Prefix}/files/{file.Digest}".With("name", RefPath.BaseName(file.Path));
 
-    public static string Preview(OutputFile file) => $"/previews/{file.Digest}";
+    public static string Preview(OutputFile file) => $"{Prefix}/previews/{file.Digest}";
 
-    public static string Text(OutputFile file) => $"/texts/{file.Digest}".With("name", RefPath.BaseName(file.Path));
+    public static string Text(OutputFile file) =>
+        $"{Prefix}/texts/{file.Digest}".With("name", RefPath.BaseName(file.Path));
 
     /// <summary>The page that lists the files of a data reference.</summary>
-    public static string Data(string reference) => "/data".With("ref", reference);
+    public static string Data(string reference) => $"{Prefix}/data".With("ref", reference);
 
     /// <summary>Adds a query parameter, unless its value is null or empty.</summary>
     public static string With(this string url, string name, object? value) => value?.ToString() is { Length: > 0 } text

@@ -23,7 +23,8 @@ public sealed record CampaignsModel(
     /// <summary>How many activities of a campaign are stalled, by id; empty while no work is.</summary>
     public IReadOnlyDictionary<string, int> Stalled { get; init; } = new Dictionary<string, int>();
 
-    public string Url => "/".With("q", Search).With("where", Where.Text).With("state", State).With("owner", Owner);
+    public string Url =>
+        Urls.Home.With("q", Search).With("where", Where.Text).With("state", State).With("owner", Owner);
 
     /// <summary>Why the condition may miss campaigns; null if it does not.</summary>
     public string? Gap => Where.Condition is null ? Where.Problem

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Extensions;
+using Swarm.Dashboard.Display;
 
 namespace Swarm.Dashboard.Server;
 
@@ -9,15 +10,25 @@ namespace Swarm.Dashboard.Server;
 /// Admits only the user who started the dashboard. Other users of the host lack the token, and other web sites in the
 /// user's browser fail the checks of Host and Origin.
 /// </summary>
-internal sealed class AccessGuard
+/// <param name="publicUrl">Null without a proxy. No forwarded header is trusted in its place.</param>
+internal sealed class AccessGuard(PublicUrl? publicUrl)
 {
     private const string TokenParameter = "token";
+    private const string TokenHeader = "Swarm-Token";
     private const string Policy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; "
         + "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
     private readonly string _session = RandomNumberGenerator.GetHexString(64, lowercase: true);
 
-    internal string Token { get; } = RandomNumberGenerator.GetHexString(48, lowercase: true);
+    private string Token { get; } = RandomNumberGenerator.GetHexString(48, lowercase: true);
+
+    /// <summary>
+    /// The URL that admits a browser. Behind a proxy the token is in the fragment, which the script sends in a header:
+    /// a portal logs each query and passes it to its login page, and Jupyter takes <c>?token=</c> for its own.
+    /// </summary>
+    internal Uri UrlAt(int port) => new(publicUrl?.At(port) is { } portal
+        ? $"{portal.Origin}{portal.Prefix}/#{TokenParameter}={Token}"
+        : $"http://127.0.0.1:{port}/?{TokenParameter}={Token}");
 
     internal Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
@@ -31,27 +42,40 @@ internal sealed class AccessGuard
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
 
         // Any port is accepted, because an SSH tunnel can change it.
-        if (request.Host.Host is not ("127.0.0.1" or "localhost" or "[::1]"))
+        PublicUrl? portal = publicUrl?.At(http.Connection.LocalPort);
+        if (request.Host.Host is not ("127.0.0.1" or "localhost" or "[::1]") && portal?.Names(request.Host) != true)
         {
-            return Results.Text("The dashboard answers only at 127.0.0.1 or localhost.", statusCode: 403)
-                .ExecuteAsync(http);
+            return RefuseAsync(http, portal is null
+                ? "The dashboard answers only at 127.0.0.1 or localhost. Behind a proxy, start it with --public-url."
+                : "The dashboard answers only at its public URL. Compare --public-url with the browser's address.");
         }
 
         bool isRead = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
-        if (request.Headers.Origin.Count > 0 ? request.Headers.Origin != $"http://{request.Host}" : !isRead)
+        string origin = portal?.Origin ?? $"http://{request.Host}";
+        if (request.Headers.Origin.Count > 0 ? request.Headers.Origin != origin : !isRead)
         {
-            return Results.Text("The request does not come from a page of the dashboard.", statusCode: 403)
-                .ExecuteAsync(http);
+            return RefuseAsync(http, "The request does not come from a page of the dashboard."
+                + (portal is null ? "" : " Compare --public-url with the browser's address."));
         }
+
+        Urls.Prefix = portal?.Prefix ?? "";
+        request.Path = portal?.Strip(request.Path) ?? request.Path;
 
         // Browsers share cookies between the ports of a host.
-        string cookie = $"swarm-dashboard-{request.Host.Port ?? 80}";
-        if (isRead && Matches(request.Query[TokenParameter], Token))
+        string cookie = $"swarm-dashboard-{(portal is null ? request.Host.Port ?? 80 : http.Connection.LocalPort)}";
+        if (Matches(request.Headers[TokenHeader], Token))
         {
-            return ExchangeAsync(http, cookie);
+            SetCookie(http, cookie, portal);
+            return Results.NoContent().ExecuteAsync(http);
         }
 
-        return Matches(request.Cookies[cookie], _session) || request.Path.StartsWithSegments("/assets")
+        if (isRead && Matches(request.Query[TokenParameter], Token))
+        {
+            SetCookie(http, cookie, portal);
+            return RemoveTokenAsync(http);
+        }
+
+        return HasSession(request, cookie) || request.Path.StartsWithSegments("/assets")
             ? next(http)
             : PageResults.ProblemAsync(
                 http,
@@ -63,21 +87,34 @@ internal sealed class AccessGuard
     private static bool Matches(string? given, string secret) => CryptographicOperations.FixedTimeEquals(
         MemoryMarshal.AsBytes(given.AsSpan()), MemoryMarshal.AsBytes(secret.AsSpan()));
 
-    private Task ExchangeAsync(HttpContext http, string cookie)
-    {
-        http.Response.Cookies.Append(
-            cookie, _session, new CookieOptions { HttpOnly = true, SameSite = SameSiteMode.Strict });
+    private static Task RefuseAsync(HttpContext http, string reason) =>
+        Results.Text(reason, statusCode: StatusCodes.Status403Forbidden).ExecuteAsync(http);
 
+    private static Task RemoveTokenAsync(HttpContext http)
+    {
         // A path that begins with two slashes would name another host.
-        string target = "/" + http.Request.Path.ToUriComponent().TrimStart('/')
+        string target = Urls.Home + http.Request.Path.ToUriComponent().TrimStart('/')
             + new QueryBuilder(http.Request.Query.Where(parameter => parameter.Key != TokenParameter));
-        if (http.Request.Headers["Sec-Fetch-Site"] != "cross-site")
-        {
-            return PageResults.SeeOtherAsync(http, target);
-        }
 
         // After a link on another site, a redirect would not carry the strict cookie, but a refresh does.
-        http.Response.Headers["Refresh"] = $"0; url={target}";
-        return Results.Text("Opening the dashboard…").ExecuteAsync(http);
+        return http.Request.Headers["Sec-Fetch-Site"] == "cross-site"
+            ? PageResults.RefreshAsync(http, target) : PageResults.SeeOtherAsync(http, target);
     }
+
+    // The cookies of a portal's other applications arrive too, and may be malformed or have the same name.
+    private bool HasSession(HttpRequest request, string cookie) => request.Headers.Cookie
+        .SelectMany(header => (header ?? "").Split(';', StringSplitOptions.TrimEntries))
+        .Any(pair => Matches(pair, $"{cookie}={_session}"));
+
+    // The path keeps the cookie from the portal's other applications, some of which belong to other users.
+    private void SetCookie(HttpContext http, string cookie, PublicUrl? portal) => http.Response.Cookies.Append(
+        cookie,
+        _session,
+        new CookieOptions
+        {
+            HttpOnly = true,
+            SameSite = SameSiteMode.Strict,
+            Secure = portal is { IsSecure: true },
+            Path = portal?.Prefix is [_, ..] prefix ? prefix : "/",
+        });
 }

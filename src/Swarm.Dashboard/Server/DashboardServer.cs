@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -8,7 +7,7 @@ using Swarm.Dashboard.Display;
 
 namespace Swarm.Dashboard.Server;
 
-/// <summary>The dashboard's web server on the loopback interface. It is a client of the control API.</summary>
+/// <summary>The dashboard's web server. It is a client of the control API.</summary>
 public sealed class DashboardServer : IAsyncDisposable
 {
     private const int MaxConnections = 256;
@@ -18,32 +17,39 @@ public sealed class DashboardServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly CampaignDetails _details;
 
-    private DashboardServer(WebApplication app, CampaignDetails details, string token) =>
-        (_app, _details, Url) = (app, details, new Uri($"{app.Urls.Single()}/?token={token}"));
+    private DashboardServer(WebApplication app, CampaignDetails details, AccessGuard guard)
+    {
+        (_app, _details, Port) = (app, details, new Uri(app.Urls.Single()).Port);
+        Url = guard.UrlAt(Port);
+    }
+
+    /// <summary>The port on which it listens.</summary>
+    public int Port { get; }
 
     /// <summary>The address with the token that admits a browser.</summary>
     public Uri Url { get; }
 
     /// <summary>Starts serving.</summary>
     /// <param name="agents">The connection to the swarm.</param>
-    /// <param name="port">The port; 0 for a free one.</param>
+    /// <param name="address">Where it listens.</param>
     /// <param name="reportBug">Receives an unexpected exception, after which the server continues.</param>
     /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<DashboardServer> StartAsync(
-        AgentConnection agents, int port, Action<Exception> reportBug, CancellationToken cancellationToken)
+        AgentConnection agents, DashboardAddress address, Action<Exception> reportBug,
+        CancellationToken cancellationToken)
     {
         // The empty builder reads no configuration, so no environment variable can add a listening address.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
-            kestrel.Listen(IPAddress.Loopback, port);
+            kestrel.Listen(address.Address, address.Port);
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxConcurrentConnections = MaxConnections;
             kestrel.Limits.MaxRequestBodySize = 4096;
         });
         builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, CallerLifetime>();
         WebApplication app = builder.Build();
-        AccessGuard guard = new();
+        AccessGuard guard = new(address.PublicUrl);
         app.Use(guard.InvokeAsync);
         app.Use((http, next) => HandleFailuresAsync(http, next, reportBug));
         app.UseRouting();
@@ -56,7 +62,7 @@ public sealed class DashboardServer : IAsyncDisposable
         try
         {
             await app.StartAsync(cancellationToken);
-            return new DashboardServer(app, details, guard.Token);
+            return new DashboardServer(app, details, guard);
         }
         catch
         {

@@ -40,8 +40,21 @@ internal static class PageResults
 
     internal static Task SeeOtherAsync(HttpContext http, string url)
     {
+        // Some proxies add the prefix to a Location header, even if it has one, and others never do.
+        if (Urls.Prefix.Length > 0)
+        {
+            return RefreshAsync(http, url);
+        }
+
         http.Response.StatusCode = StatusCodes.Status303SeeOther;
         http.Response.Headers.Location = url;
         return Task.CompletedTask;
+    }
+
+    /// <summary>Sends the browser to a URL without an HTTP redirect.</summary>
+    internal static Task RefreshAsync(HttpContext http, string url)
+    {
+        http.Response.Headers["Refresh"] = $"0; url={url}";
+        return Results.Text("Opening the dashboard…").ExecuteAsync(http);
     }
 }

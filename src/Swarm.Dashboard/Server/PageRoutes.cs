@@ -25,7 +25,7 @@ internal sealed class PageRoutes(AgentConnection agents, CampaignDetails details
     internal void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/", Connected(ShowCampaignsAsync));
-        routes.MapGet("/campaigns", http => PageResults.SeeOtherAsync(http, "/"));
+        routes.MapGet("/campaigns", http => PageResults.SeeOtherAsync(http, Urls.Home));
         routes.MapGet("/swarm", Connected(async http => await PageResults.PageAsync<SwarmPage>(
             http, await SwarmModel.ReadAsync(_client, agents.Time, http.RequestAborted))));
         routes.MapGet("/data", Connected(http => ShowFilesAsync(http, Query(http, "ref"))));

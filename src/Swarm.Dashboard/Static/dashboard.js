@@ -6,6 +6,8 @@ const MIN_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 90000;
 const MIN_DRAG_PX = 8;
 const STOPPED = "The dashboard has stopped. Run 'swarm dashboard' and open the URL that it prints.";
+const NO_PAGE = "The proxy does not reach the dashboard. Check that it runs, or reload this page to log in again.";
+const TOKEN_FRAGMENT = "#token=";
 
 const root = document.documentElement;
 const byId = (id) => document.getElementById(id);
@@ -16,13 +18,13 @@ let timer = 0;
 let request = null;
 let shown = "";
 
-// Set before the first paint.
-if (localStorage.theme) root.dataset.theme = localStorage.theme;
+// Set before the first paint. The applications of a portal share the storage.
+if (localStorage.swarmTheme) root.dataset.theme = localStorage.swarmTheme;
 
 function toggleTheme() {
   const isDark =
     root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-  localStorage.theme = root.dataset.theme = isDark ? "light" : "dark";
+  localStorage.swarmTheme = root.dataset.theme = isDark ? "light" : "dark";
 }
 
 const isSameNode = (a, b) => a.nodeName === b.nodeName && a.id === b.id;
@@ -92,9 +94,11 @@ async function refresh() {
   try {
     const signal = AbortSignal.any([current.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]);
     const response = await fetch(location.href, { signal });
+    if (response.headers.has("Refresh")) return location.reload();
     const html = await response.text();
     if (html !== shown) {
       const page = new DOMParser().parseFromString(html, "text/html");
+      if (!page.querySelector("#banner + #main")) return setStatus(NO_PAGE);
       if (!response.ok && !byId("problem")) {
         const [title, message] = [...page.querySelectorAll("#problem h1, #problem p")].map((part) => part.textContent);
         setStatus(`${title}; this page shows the last known state and keeps trying. ${message}`);
@@ -195,6 +199,19 @@ function onPointerDown(down) {
   }, { signal: drag.signal });
 }
 
+// Behind a proxy the token is in the URL's fragment, which browsers do not send. It is exchanged for the cookie.
+async function signIn() {
+  if (!location.hash.startsWith(TOKEN_FRAGMENT)) return;
+  const headers = { "Swarm-Token": location.hash.slice(TOKEN_FRAGMENT.length) };
+  history.replaceState(null, "", location.pathname + location.search);
+  const response = await fetch(location.href, { method: "POST", headers });
+  if (response.status !== 403) return location.reload();
+  clearTimeout(timer);
+  request?.abort();
+  request = null;
+  setStatus(await response.text());
+}
+
 addEventListener("DOMContentLoaded", () => {
   byId("theme").addEventListener("click", toggleTheme);
   byId("live").addEventListener("click", togglePause);
@@ -205,6 +222,8 @@ addEventListener("DOMContentLoaded", () => {
   addEventListener("pointerdown", onPointerDown);
   addEventListener("dragstart", (event) => event.target.closest?.(".gantt") && event.preventDefault());
   document.addEventListener("visibilitychange", () => schedule(0));
+  addEventListener("hashchange", signIn);
   followLogs([]);
   schedule(0);
+  signIn();
 });
