@@ -197,6 +197,10 @@ internal sealed record Feature(string Name, string Description)
         new("debugging", "'swarm activity debug'") { IsUsedByRequest = request => request is V1.AttemptRequest },
         new("leftovers", "fetching leftovers") { IsUsedByRequest = request => request is V1.LeftoversRequest },
         new("lost-submissions", "'swarm pool lost'") { IsUsedByRequest = request => request is V1.LostRequest },
+        new("usage-samples", "an attempt's CPU and memory over time")
+        {
+            IsUsedByRequest = request => request is V1.AttemptUsageRequest,
+        },
         new("health", "'swarm status'"),
         new("retention", "pins, the retention and deleting campaigns by filters")
         {

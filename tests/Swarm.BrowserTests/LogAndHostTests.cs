@@ -54,4 +54,32 @@ public sealed class LogAndHostTests(DashboardFixture fixture, ITestOutputHelper 
         await second.Expect("#host-b svg").ToHaveCountAsync(0);
         Assert.Empty(tab.Faults.Concat(second.Faults));
     }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task An_attempt_and_the_host_of_another_agent_are_charted_over_time()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(fixture.Programs, output, "a", "b");
+        string id = await swarm.DispatchAsync(
+            "a", "usage",
+            "--bash", "work",
+            $"{swarm.WaitFor("grow")}; held=$(printf '%050000000d' 0); timeout 3 yes >/dev/null || true; "
+            + swarm.WaitFor("end"),
+            "--on", "b");
+        await using DashboardProcess dashboard =
+            await DashboardProcess.StartAsync(swarm.Home, "--agent", "a", "--no-browser");
+        await using Tab tab = await Tab.OpenAsync(fixture.Browser, dashboard.Url);
+        await tab.GoAsync($"/campaigns/{id}/activities/work");
+        await tab.Expect("#samples-memory").ToContainTextAsync(new Regex(@"up to \d(\.\d+)? MiB"));
+        swarm.Open("grow");
+        await tab.Expect("#samples-memory").ToContainTextAsync(new Regex(@"up to ([4-9]\d|\d{3})(\.\d+)? MiB"));
+        await tab.Expect("#samples-cpu").ToContainTextAsync(new Regex(@"up to (0\.[2-9]|1\.)"));
+        await tab.AssertAccessibleAsync();
+
+        swarm.Open("end");
+        await tab.Expect("#usage").ToContainTextAsync("Peak memory");
+        await tab.Expect("#samples").ToHaveCountAsync(0);
+        await tab.GoAsync("/swarm");
+        await tab.Expect("#host-b .usage").ToHaveCountAsync(2);
+        Assert.Empty(tab.Faults);
+    }
 }

@@ -41,6 +41,7 @@ internal sealed class ControlService(
     ApprovalRequestHandler approvals,
     ProgramRequestHandler programs,
     HistoryRequestHandler history,
+    AttemptUsageReader usage,
     PoolRequestHandler pool,
     TrustRequestHandler trust,
     DeletionRequestHandler deletions,
@@ -216,6 +217,11 @@ internal sealed class ControlService(
             context,
             new(request.Campaign, id => request.Campaign = id),
             (_, token) => history.ShowAssignmentAsync(request, token));
+
+    public override Task<V1.AttemptUsageReply> ReadAttemptUsage(
+        V1.AttemptUsageRequest request, ServerCallContext context) =>
+        SelectAsync(
+            context, new(request.Campaign, id => request.Campaign = id), (_, token) => usage.ReadAsync(request, token));
 
     public override Task<V1.SwarmHistoryReply> SwarmHistory(
         V1.SwarmHistoryRequest request, ServerCallContext context) =>

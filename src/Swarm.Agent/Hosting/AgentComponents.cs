@@ -253,6 +253,7 @@ internal static class AgentComponents
         .AddSingleton<CampaignWatch>()
         .AddSingleton<SwarmJournal>()
         .AddSingleton<HistoryRequestHandler>()
+        .AddSingleton<AttemptUsageReader>()
         .AddSingleton(provider => CreateProcessState(provider, options))
         .AddSingleton<ActivityLogReader>()
         .AddSingleton<RemoteLogReader>()
@@ -378,6 +379,7 @@ internal static class AgentComponents
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             MeasureUsage = provider.Get<HostUsageMeter>().MeasureAsync,
+            ReadAttemptUsage = provider.Get<AttemptUsageReader>().ReadHereAsync,
             CheckHealth = token => provider.Get<HostHealth>().CheckAsync(token),
             DescribeCandidacy = provider.Get<ReplicaOffers>().DescribeCandidacyAsync,
             ServeBackup = provider.Get<StandbyBackup>().ServeAsync,

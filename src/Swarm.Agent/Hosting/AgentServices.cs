@@ -83,6 +83,7 @@ public static class AgentServices
             services.AddSingleton<AdviserRunner>().AddDeferred<AdviserService>();
         }
 
+        services.AddDeferred<HostSampleService>();
         services.AddDeferred<HeapTrimService>();
         services.AddDeferred<ReadinessService>();
 

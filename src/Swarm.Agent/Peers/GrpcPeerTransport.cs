@@ -304,6 +304,18 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             cancellationToken);
     }
 
+    /// <summary>Asks a peer for the samples of an attempt that it runs.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or too old.</exception>
+    internal async Task<AttemptUsageReply> AttemptUsageAsync(
+        AgentId peer, string endpoint, AttemptUsageRequest request, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection,
+            client => client.AttemptUsageAsync(request, cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
     /// <summary>Asks a peer for the findings about its host.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or too old.</exception>
     internal async Task<SwarmHealthReply> HealthAsync(

@@ -135,6 +135,9 @@ internal sealed class PeerService : Peer.PeerBase
     public override Task<HostUsage> Usage(UsageRequest request, ServerCallContext context) =>
         _handlers.MeasureUsage(context.CancellationToken);
 
+    public override Task<AttemptUsageReply> AttemptUsage(AttemptUsageRequest request, ServerCallContext context) =>
+        _handlers.ReadAttemptUsage(request, context.CancellationToken);
+
     public override Task<SwarmHealthReply> HostHealth(SwarmHealthRequest request, ServerCallContext context) =>
         _handlers.CheckHealth(context.CancellationToken);
 

@@ -9,6 +9,9 @@ namespace Swarm.Analysis.Client;
 /// <param name="DiskFreeBytes">The free space on the disk of the agent's data; null if it is unknown.</param>
 public sealed record HostUsage(double? Cpu, long MemoryUsedBytes, long MemoryTotalBytes, long? DiskFreeBytes)
 {
+    /// <summary>The last hour, as far as the agent had attempts or was asked; oldest first.</summary>
+    public IReadOnlyList<UsageSample> Samples { get; init; } = [];
+
     /// <summary>Reads the usage of the agents that answer, by their names.</summary>
     public static async Task<IReadOnlyDictionary<string, HostUsage>> ReadAsync(
         SwarmClient client, CancellationToken cancellationToken)
@@ -25,5 +28,8 @@ public sealed record HostUsage(double? Cpu, long MemoryUsedBytes, long MemoryTot
         wire.HasCpuPermille ? wire.CpuPermille / 1000.0 : null,
         wire.MemoryUsedBytes,
         wire.MemoryTotalBytes,
-        wire.HasDiskFreeBytes ? wire.DiskFreeBytes : null);
+        wire.HasDiskFreeBytes ? wire.DiskFreeBytes : null)
+    {
+        Samples = UsageSample.Of(wire.Samples),
+    };
 }

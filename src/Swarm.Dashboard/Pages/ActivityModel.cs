@@ -25,6 +25,9 @@ public sealed record ActivityModel(
     /// <summary>The metadata of its campaign; null while that is being read.</summary>
     public Fetched<CampaignMetadata>? Metadata { get; init; }
 
+    /// <summary>The attempt's CPU and memory over time; null unless it runs.</summary>
+    public Fetched<IReadOnlyList<UsageSample>>? Samples { get; init; }
+
     /// <summary>The activities that it depends on, directly or not, nearest first.</summary>
     public IEnumerable<TracedActivity> Ancestors()
     {
@@ -52,11 +55,16 @@ public sealed record ActivityModel(
                 client, new LogQuery(campaign, selector, attempt.Number, TailLines: LogTail.Lines), token));
         Task<Fetched<Assignment?>>? assignment = attempt is null ? null
             : Read(token => client.ReadAssignmentAsync(campaign, activity.Index, attempt.Number, token));
+        Task<Fetched<IReadOnlyList<UsageSample>>>? samples = attempt is { IsOpen: true, RunningMicros: > 0 }
+            ? Read(token => UsageSample.ReadAsync(client, campaign, activity.Index, attempt.Number, token)) : null;
         FileCopies copies = activity.State == ActivityState.Completed && (await details).Value is not null
             ? await ReadCopiesAsync(client, campaign, activity, time, cancellationToken) : FileCopies.Unknown;
         return new ActivityModel(
             view, activity, attempt, await details, await explanation, log is null ? null : await log,
-            assignment is null ? null : await assignment, copies);
+            assignment is null ? null : await assignment, copies)
+        {
+            Samples = samples is null ? null : await samples,
+        };
 
         Task<Fetched<T>> Read<T>(Func<CancellationToken, Task<T>> read) =>
             Fetched.OfAsync(read, time, cancellationToken);

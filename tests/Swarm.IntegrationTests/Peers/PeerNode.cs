@@ -102,6 +102,7 @@ internal sealed class PeerNode : IAsyncDisposable
             DescribeCandidacy = _ => throw new NotSupportedException(),
             ServeBackup = (_, _) => throw new NotSupportedException(),
             MeasureUsage = _ => throw new NotSupportedException(),
+            ReadAttemptUsage = (_, _) => throw new NotSupportedException(),
             Import = (_, _) => throw new NotSupportedException(),
             ServeLost = (_, _) => throw new NotSupportedException(),
             Collect = (_, _) => throw new NotSupportedException(),

@@ -29,11 +29,12 @@ public sealed class HostUsageTests
 
         _time.Advance(TimeSpan.FromSeconds(1));
         stat = "cpu 100 0 0 40 0 0 0 0";
-        Assert.Equal(900, (await meter.MeasureAsync(default)).CpuPermille);
+        Assert.Equal([250, 900], (await meter.MeasureAsync(default)).Samples.Select(sample => sample.CpuPermille));
 
         _time.Advance(TimeSpan.FromHours(1));
         stat = "cpu 9000 0 0 40 0 0 0 0";
-        Assert.Equal(100, (await MeasureAsync("cpu 9004 0 0 76 0 0 0 0")).CpuPermille);
+        V1.HostUsage last = await MeasureAsync("cpu 9004 0 0 76 0 0 0 0");
+        Assert.Equal((100, 200_000), (last.CpuPermille, Assert.Single(last.Samples).LengthMicros));
 
         Task<V1.HostUsage> MeasureAsync(string later)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Swarm.Analysis.Client;
+using Swarm.Dashboard.Charts;
 using Swarm.Dashboard.Display;
 using Swarm.Dashboard.Pages;
 using Xunit;
@@ -25,5 +26,16 @@ public sealed class HostsCardTests
         string text = Regex.Replace(WebUtility.HtmlDecode(Regex.Replace(html, "<[^>]*>", " ")), @"\s+", " ");
         Assert.Contains("a 25% 2 GiB of 8 GiB 3 GiB full 0% – 0 B old – – –", text);
         Assert.Contains("does not answer", text);
+    }
+
+    [Fact]
+    public void A_chart_shows_a_sample_of_zero_and_leaves_out_a_time_without_samples()
+    {
+        const long Second = 1_000_000;
+        UsageSample[] samples =
+            [new(90 * Second, 10 * Second, 0.5, 0), new(80 * Second, 10 * Second, 0, 0), new(0, 20 * Second, 7, 0)];
+
+        Assert.Equal(
+            "M0,100V50H100V98H200V100H800V0H1000V100Z", UsagePlot.Of(samples).Area(samples, sample => sample.Cpu));
     }
 }

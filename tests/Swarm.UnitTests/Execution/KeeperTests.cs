@@ -57,6 +57,44 @@ public sealed class KeeperTests : IDisposable
     }
 
     [Fact]
+    public async Task The_samples_of_a_program_outlive_its_agent()
+    {
+        FakeTimeProvider time = new();
+        string socket = Path.Combine(_folder, "k.sock");
+        using PidRegistry records = new(Path.Combine(_folder, "pids"));
+        using ProcessRunner runner = new(new ExecutionOptions(), records, time);
+        using UnixSocket listener = UnixSocket.Listen(socket);
+        Task serving = Task.Run(new KeeperServer(runner, listener, socket).ServeAsync);
+        using KeeperLink link = new(socket, 0, runner);
+        await link.Greeted;
+        KeptGroup group = new(link, new GroupSettings(_folder) { AbsenceLimit = TimeSpan.FromHours(1) });
+        Assert.Empty(await group.ReadSamplesAsync());
+        Task run = group.RunAsync(Program(), default).AsTask();
+        await Until.HoldsAsync(HasSamplesAsync, TimeSpan.FromMinutes(1), "it is sampled");
+
+        link.Dispose();
+        await Assert.ThrowsAsync<SwarmException>(() => run);
+        using KeeperLink next = new(socket, 0, runner);
+        KeptGroup found = Assert.Single((await next.Greeted)!);
+        Assert.InRange((await found.ReadSamplesAsync())[^1].MemoryBytes, 1, 100 << 20);
+
+        next.Dispose();
+        await Until.HoldsAsync(HasExited, TimeSpan.FromMinutes(1), "the keeper exits");
+
+        bool HasExited()
+        {
+            time.Advance(TimeSpan.FromMinutes(10));
+            return serving.IsCompletedSuccessfully;
+        }
+
+        async Task<bool> HasSamplesAsync()
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return await group.ReadSamplesAsync() is [_, ..];
+        }
+    }
+
+    [Fact]
     public void The_messages_of_version_1_never_change()
     {
         MemoryStream bytes = new();

@@ -1,3 +1,4 @@
+using Swarm.Agent.Platform;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Administration;
@@ -69,6 +70,12 @@ internal sealed class HostUsageSurvey(Func<V1.AgentEntry, CancellationToken, Tas
         catch (Exception failure) when (failure is SwarmException || late.IsCancellationRequested)
         {
             // The agent is unreachable, or too old to measure.
+        }
+
+        // One faulty member must not make the reply too large for all.
+        if (usage?.Samples.Count > UsageSeries.MaxSamples)
+        {
+            usage.Samples.Clear();
         }
 
         source.Last = new Answer(time.GetTimestamp(), usage);

@@ -232,6 +232,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _tasks.Start(state.CancelAsync);
     }
 
+    /// <summary>An attempt's CPU and memory over time; empty unless its programs run on this host.</summary>
+    internal Task<UsageSample[]> ReadSamplesAsync(ActivityId activity, Attempt attempt) =>
+        _runs.GetValueOrDefault((activity, attempt))?.Scope.Sampled?.ReadSamplesAsync()
+        ?? Task.FromResult<UsageSample[]>([]);
+
     /// <summary>Begins to fetch the inputs of an attempt that has not started.</summary>
     internal void Prefetch(RunOrder order)
     {

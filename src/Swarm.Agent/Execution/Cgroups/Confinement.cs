@@ -30,6 +30,12 @@ internal sealed class Confinement
     /// <summary>The core allocator; null if pinning is off.</summary>
     internal CpuAllocator? CoreAllocator { get; init; }
 
+    /// <summary>The CPU time of the programs that have ended.</summary>
+    internal long EndedCpuMicros { get; set; }
+
+    /// <summary>The usage over time; null until <see cref="MemoryMonitor"/> has seen a program.</summary>
+    internal AttemptSampler? Sampler { get; set; }
+
     /// <summary>
     /// Starts a program within the limits. The callback receives <see cref="SpawnDescriptors.Cgroup"/>, and its result
     /// is returned.

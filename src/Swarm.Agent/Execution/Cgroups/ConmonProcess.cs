@@ -21,17 +21,21 @@ internal sealed class ConmonProcess : IDisposable
 
     private readonly string _file;
     private readonly long _limitBytes;
+    private readonly Confinement? _confinement;
     private readonly Lock _gate = new();
     private int _pid;
     private IoCounters? _counters;
     private long _peakBytes;
+    private long _heldBytes;
     private volatile ProgramUsage _beforeKill = ProgramUsage.None;
 
     /// <summary>Registers an expected conmon.</summary>
     /// <param name="file">The PID file, which is written before the process is reparented.</param>
     /// <param name="limitBytes">The memory above which the agent kills the container; 0 if it does not.</param>
-    internal ConmonProcess(string file, long limitBytes = 0)
+    /// <param name="confinement">Identifies the container's attempt.</param>
+    internal ConmonProcess(string file, long limitBytes = 0, Confinement? confinement = null)
     {
+        _confinement = confinement;
         _limitBytes = limitBytes;
         _file = file;
         s_all[this] = true;
@@ -65,12 +69,28 @@ internal sealed class ConmonProcess : IDisposable
         foreach ((ConmonProcess one, _) in s_all)
         {
             long held = one.Pid == 0 ? 0 : MemoryMonitor.HeldBy(one.Pid);
-            one._peakBytes = Math.Max(one._peakBytes, held);
+            (one._heldBytes, one._peakBytes) = (held, Math.Max(one._peakBytes, held));
             if (one._limitBytes > 0 && held > one._limitBytes && MemoryMonitor.Exceeds(one._limitBytes, one.Pid))
             {
                 one.KillContainer();
             }
         }
+    }
+
+    /// <summary>The CPU time of an attempt's running containers, and their memory at the last check.</summary>
+    internal static (long CpuMicros, long HeldBytes) UsageOf(Confinement confinement)
+    {
+        (long cpuMicros, long heldBytes) = (0, 0);
+        foreach ((ConmonProcess one, _) in s_all)
+        {
+            if (one._confinement == confinement && one.Pid != 0)
+            {
+                cpuMicros += TreeUsage.Of(one.Pid).CpuMicros;
+                heldBytes += one._heldBytes;
+            }
+        }
+
+        return (cpuMicros, heldBytes);
     }
 
     /// <summary>Unregisters it, so that the orphan reaper may take it.</summary>

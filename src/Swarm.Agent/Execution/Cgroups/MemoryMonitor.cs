@@ -7,7 +7,8 @@ namespace Swarm.Agent.Execution.Cgroups;
 
 /// <summary>
 /// Samples the memory of each running process tree four times a second and records the peak. Without a cgroup, it kills
-/// the largest program of an attempt that exceeds its limit. It also enforces <see cref="TotalBytes"/>.
+/// the largest program of an attempt that exceeds its limit. It also enforces <see cref="TotalBytes"/>, and passes
+/// its readings to each attempt's <see cref="AttemptSampler"/>.
 /// </summary>
 /// <remarks>
 /// The kernel's peak for an exited program includes the agent's memory, which it shared between fork and exec. That
@@ -26,13 +27,17 @@ internal sealed class MemoryMonitor : IDisposable
     private static long s_ownPeakBytes;
 
     private readonly ConcurrentDictionary<int, Watched> _programs = new();
+    private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private readonly Lock _gate = new();
     private int _sampling;
     private bool _isTicking;
 
-    internal MemoryMonitor(TimeProvider time) =>
+    internal MemoryMonitor(TimeProvider time)
+    {
+        _time = time;
         _timer = time.CreateTimer(_ => Sample(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
 
     /// <summary>
     /// The limit of all programs together; 0 for none. Beyond it, the largest attempt without a limit of its own loses
@@ -60,7 +65,7 @@ internal sealed class MemoryMonitor : IDisposable
     {
         if (_programs.TryGetValue(program.Pid, out Watched? before))
         {
-            _programs.TryUpdate(program.Pid, new Watched(program, confinement), before);
+            _programs.TryUpdate(program.Pid, new Watched(program, confinement) { EarlierCpuMicros = null }, before);
         }
     }
 
@@ -148,6 +153,7 @@ internal sealed class MemoryMonitor : IDisposable
                 .GroupBy(one => one.Watched.Confinement))
             {
                 Enforce(attempt.Key, [.. attempt]);
+                Record(attempt.Key, attempt);
             }
 
             if (TotalBytes > 0 && all.Sum(one => one.Bytes) > TotalBytes)
@@ -159,6 +165,29 @@ internal sealed class MemoryMonitor : IDisposable
         {
             Volatile.Write(ref _sampling, 0);
         }
+    }
+
+    private void Record(Confinement confinement, IEnumerable<(Watched Watched, long Bytes)> programs)
+    {
+        if (confinement == Confinement.None)
+        {
+            return;
+        }
+
+        (long cpuMicros, long heldBytes) = ConmonProcess.UsageOf(confinement);
+        cpuMicros += confinement.EndedCpuMicros;
+
+        // A program that has ended since the start of this reading may be in that total already.
+        foreach ((Watched watched, long bytes) in programs.Where(IsCurrent))
+        {
+            cpuMicros += watched.Usage.CpuMicros - (watched.EarlierCpuMicros ??= watched.Usage.CpuMicros);
+            heldBytes += bytes;
+        }
+
+        (confinement.Sampler ??= new AttemptSampler(_time, cpuMicros)).Add(cpuMicros, heldBytes);
+
+        bool IsCurrent((Watched Watched, long Bytes) one) =>
+            _programs.GetValueOrDefault(one.Watched.Program.Pid) == one.Watched;
     }
 
     private void EnforceTotal(Watched[] programs)
@@ -220,6 +249,9 @@ internal sealed class MemoryMonitor : IDisposable
         internal long PeakBytes { get; set; }
 
         internal ProgramUsage Usage { get; set; } = ProgramUsage.None;
+
+        /// <summary>The CPU time that a warm host has spent on other calls; null until it is read.</summary>
+        internal long? EarlierCpuMicros { get; set; } = 0;
 
         internal bool WasKilled { get; set; }
     }

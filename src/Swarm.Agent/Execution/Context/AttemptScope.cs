@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
@@ -81,6 +82,11 @@ internal sealed class AttemptScope
 
     /// <summary>Null without a checkpoint policy, and until the digests of its inputs are known.</summary>
     internal Checkpointer? Checkpointer { get; private set; }
+
+    /// <summary>Its programs; null until they are set up, and if they run on another host.</summary>
+    internal ISampledPrograms? Sampled { get; private set; }
+
+    internal void SetSampled(ISampledPrograms programs) => Sampled = programs;
 
     internal void SetPlace(string place) => Place = place;
 

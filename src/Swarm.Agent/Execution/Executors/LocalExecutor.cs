@@ -22,6 +22,7 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
         KeptGroup? found =
             attempt.Order.IsAdopted ? Services.Keepers.Take(attempt.Workspace.Root) ?? throw attempt.NotFound() : null;
         await using LocalPrograms programs = ProgramsOf(setup, found);
+        attempt.SetSampled(programs);
         PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
 
         // On a shared file system, a reader makes the writer flush its cache.
@@ -40,6 +41,7 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
     {
         AttemptSecrets secrets = AttemptSecrets.Of(attempt.Order, Services.Options);
         await using LocalPrograms programs = ProgramsOf(earlier.Setup with { Secrets = secrets });
+        attempt.SetSampled(programs);
         if (earlier.IsResumable && await programs.EncloseAsync([], cancellationToken) is null
             && await earlier.FollowAsync(secrets, programs, session.CallAsync, cancellationToken) is { } result)
         {

@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Primitives;
 using Swarm.Plugins;
@@ -16,7 +17,8 @@ namespace Swarm.Agent.Execution.Executors;
 /// </summary>
 /// <param name="found">The programs that an earlier process has started; null for a new attempt.</param>
 internal sealed class LocalPrograms(
-    ProcessRunner runner, ReadOnlyMounts mounts, ProgramSetup setup, IProgramGroup? found = null) : IAttemptPrograms
+    ProcessRunner runner, ReadOnlyMounts mounts, ProgramSetup setup, IProgramGroup? found = null)
+    : IAttemptPrograms, ISampledPrograms
 {
     private readonly Lock _gate = new();
     private Task<IProgramGroup>? _opening = found is null ? null : Task.FromResult(found);
@@ -85,6 +87,9 @@ internal sealed class LocalPrograms(
 
     public PluginOutcome Explain(PluginOutcome outcome) => HasUnfinishedOutput && outcome.Code == ErrorCode.ExitCode
         ? outcome with { Code = ErrorCode.OutputRejected } : outcome;
+
+    public Task<UsageSample[]> ReadSamplesAsync() =>
+        (_opening is null ? null : _group)?.ReadSamplesAsync() ?? Task.FromResult<UsageSample[]>([]);
 
     public string TakeWarning() => KilledMark.TakeWarning(Workspace, Status.Killed) is [_, ..] killed ? killed
         : Status.WasDiskFull ? "a disk was full while it ran, so its files and its log may be incomplete" : "";

@@ -56,6 +56,18 @@ internal static class KeeperCodec
     internal static GroupStatus ReadStatus(this BinaryReader reader) => new(
         reader.ReadUsage(), reader.ReadOptional(), reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadBoolean());
 
+    internal static void WriteSamples(this BinaryWriter writer, UsageSample[] samples) =>
+        writer.WriteList<UsageSample>(samples, sample =>
+        {
+            writer.Write(sample.AgeMicros);
+            writer.Write(sample.LengthMicros);
+            writer.Write(sample.CpuPermille);
+            writer.Write(sample.MemoryBytes);
+        });
+
+    internal static UsageSample[] ReadSamples(this BinaryReader reader) => reader.ReadList(
+        () => new UsageSample(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt64()));
+
     internal static void WriteProgram(this BinaryWriter writer, ProcessSpec process)
     {
         writer.WriteOptional(process.Key);

@@ -70,6 +70,7 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
                     writer.WriteSettings(group.Programs.Settings);
                     writer.WriteStatus(group.Programs.Status);
                 });
+                writer.WriteLast([(byte)KeeperMessage.Samples]);
             });
         }
 
@@ -130,6 +131,9 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
                     break;
                 case KeeperMessage.End:
                     ReplyGone(_agent, call);
+                    break;
+                case KeeperMessage.Samples:
+                    ReplySamples(call, _groups.GetValueOrDefault(fields.ReadString()));
                     break;
                 case KeeperMessage.Terminated:
                     runner.Skew?.OnTerminated();
@@ -212,6 +216,9 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
             agent?.Flush();
         });
     }
+
+    private void ReplySamples(long call, Group? group) =>
+        _agent?.Post(KeeperMessage.Reply, call, writer => writer.WriteSamples(group?.Programs.ReadSamples() ?? []));
 
     private static void ReplyGone(KeeperChannel? agent, long call) =>
         (call == 0 ? null : agent)?.Post(KeeperMessage.Reply, call, writer =>

@@ -12,6 +12,7 @@ internal sealed class KeptGroup : IProgramGroup
     private readonly KeeperLink _link;
     private bool _isOpen;
     private bool _isSettled;
+    private TaskCompletionSource<UsageSample[]>? _samples;
 
     /// <param name="found">Its status if the keeper has it already; null for a new group.</param>
     internal KeptGroup(KeeperLink link, GroupSettings settings, GroupStatus? found = null)
@@ -47,6 +48,29 @@ internal sealed class KeptGroup : IProgramGroup
         {
             throw new OperationCanceledException(cancellationToken);
         }
+    }
+
+    public Task<UsageSample[]> ReadSamplesAsync()
+    {
+        if (!_link.HasSamples)
+        {
+            return Task.FromResult<UsageSample[]>([]);
+        }
+
+        // Readers share an unanswered call, so that calls do not pile up at a frozen keeper.
+        TaskCompletionSource<UsageSample[]> next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Interlocked.CompareExchange(ref _samples, next, null) is { } unanswered)
+        {
+            return unanswered.Task;
+        }
+
+        _link.Call(KeeperMessage.Samples, WriteFolder, reply =>
+        {
+            _samples = null;
+            next.SetResult(reply?.ReadSamples() ?? []);
+        });
+        _link.Flush();
+        return next.Task;
     }
 
     public async ValueTask DisposeAsync()

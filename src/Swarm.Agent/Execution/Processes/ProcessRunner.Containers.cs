@@ -10,7 +10,7 @@ internal sealed partial class ProcessRunner
     private async ValueTask<ProcessResult> RunContainerAsync(
         ProcessSpec process, ConmonSpec spec, Confinement confinement, CancellationToken cancellationToken)
     {
-        using ConmonProcess conmon = new(spec.PidFile, spec.LimitBytes);
+        using ConmonProcess conmon = new(spec.PidFile, spec.LimitBytes, confinement);
         long start = time.GetTimestamp();
         TimeSpan? stoppedAfter = null;
         ProcessResult result;

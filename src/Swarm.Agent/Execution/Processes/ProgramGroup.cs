@@ -61,6 +61,11 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
         }
     }
 
+    /// <inheritdoc cref="ReadSamplesAsync"/>
+    internal UsageSample[] ReadSamples() => _confinement?.Sampler?.Series.Read() ?? [];
+
+    public Task<UsageSample[]> ReadSamplesAsync() => Task.FromResult(ReadSamples());
+
     public ValueTask DisposeAsync() => Interlocked.Exchange(ref _confinement, null) is { } confinement
         && (confinement.Cgroup is not null || !Status.IsEmpty)
             ? runner.Limits.ReleaseAsync(confinement, settings.Folder) : default;
@@ -96,6 +101,7 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
                 _writers is { HasGivenUp: true },
                 Status.WasDiskFull || (result is { ExitCode: 0 } && DiskFailure.IsMentionedIn(result.ErrorTail)),
                 --_running == 0 && OrphanReaper.HasNone());
+            _confinement?.EndedCpuMicros = Status.Usage.CpuMicros;
         }
     }
 }

@@ -59,6 +59,13 @@ internal sealed record PeerHandlers
     /// <summary>Measures this agent's host.</summary>
     internal required Func<CancellationToken, Task<V1.HostUsage>> MeasureUsage { get; init; }
 
+    /// <summary>Returns the samples of an attempt that runs on this agent's host.</summary>
+    internal required Func<V1.AttemptUsageRequest, CancellationToken, Task<V1.AttemptUsageReply>> ReadAttemptUsage
+    {
+        get;
+        init;
+    }
+
     /// <summary>Checks this agent's host.</summary>
     internal required Func<CancellationToken, Task<V1.SwarmHealthReply>> CheckHealth { get; init; }
 
