@@ -22,13 +22,13 @@ published:
   - metric: assignment_p95_s
     where: {workload.rate: 7}
     value: 2.8
-    label: &pbft hierarchy with PBFT
+    label: hierarchy with PBFT
     source: &data "SWARM+, results of November 2026 in swarm-workflows/SwarmAgents"
-  - {metric: assignment_p95_s, where: {workload.rate: 13}, value: 5.2, label: *pbft, source: *data}
-  - {metric: assignment_p95_s, where: {workload.rate: 20}, value: 10.5, label: *pbft, source: *data}
-  - {metric: assignment_p95_s, where: {workload.rate: 7}, value: 4.5, label: &snow tuned Snow, source: *data}
-  - {metric: assignment_p95_s, where: {workload.rate: 13}, value: 5.3, label: *snow, source: *data}
-  - {metric: assignment_p95_s, where: {workload.rate: 20}, value: 7.9, label: *snow, source: *data}
+  - {metric: assignment_p95_s, where: {workload.rate: 13}, value: 5.2, label: hierarchy with PBFT, source: *data}
+  - {metric: assignment_p95_s, where: {workload.rate: 20}, value: 10.5, label: hierarchy with PBFT, source: *data}
+  - {metric: assignment_p95_s, where: {workload.rate: 7}, value: 4.5, label: tuned Snow, source: *data}
+  - {metric: assignment_p95_s, where: {workload.rate: 13}, value: 5.3, label: tuned Snow, source: *data}
+  - {metric: assignment_p95_s, where: {workload.rate: 20}, value: 7.9, label: tuned Snow, source: *data}
 
 differences:
   - SWARM+ ran Python agents and Redis on FABRIC virtual machines. The simulator charges no time for CPU or disk, so it
