@@ -25,6 +25,7 @@ internal sealed class TestHome : IAsyncDisposable
         Directory.CreateDirectory(Path.Combine(Folder, "state"));
         Directory.CreateDirectory(
             Path.Combine(Folder, "run"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        SharedCompiler.MakeVisibleIn(Path.Combine(Folder, "run"));
         _ports = new PortKeeper(Path.Combine(Folder, "state", "swarm"));
     }
 

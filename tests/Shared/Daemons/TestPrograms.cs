@@ -10,7 +10,7 @@ public sealed class TestPrograms : IAsyncLifetime
     internal static readonly KeyValuePair<string, string?>[] BuildVariables =
     [
         new("MSBUILDDISABLENODEREUSE", "1"), new("RunAnalyzers", "false"),
-        new("UseSharedCompilation", $"{Environment.GetEnvironmentVariable("SharedCompilationId") is not null}"),
+        new("UseSharedCompilation", $"{SharedCompiler.Id is not null}"),
         new("SSL_CERT_FILE", Environment.GetEnvironmentVariable("SSL_CERT_FILE")),
         new("SSL_CERT_DIR", Environment.GetEnvironmentVariable("SSL_CERT_DIR")),
     ];

@@ -19,8 +19,6 @@ public sealed class SourceBuild : IAsyncLifetime
 {
     internal static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
-    private const string CompilerVariable = "SharedCompilationId";
-
     // The builds have a low priority, so that they do not delay the agents of the tests beside them.
     private static readonly TimeSpan s_buildLimit = TimeSpan.FromMinutes(60);
 
@@ -45,7 +43,7 @@ public sealed class SourceBuild : IAsyncLifetime
     internal IEnumerable<KeyValuePair<string, string?>> Compiler =>
     [
         new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "true"), new("RunAnalyzers", "false"),
-        new(CompilerVariable, Environment.GetEnvironmentVariable(CompilerVariable) ?? Path.GetFileName(Home.Folder)),
+        new(SharedCompiler.Variable, SharedCompiler.Id ?? Path.GetFileName(Home.Folder)),
 
         // No build here lives long enough for recompiling its hot code to pay.
         new("DOTNET_TC_CallCounting", "0"),
