@@ -23,16 +23,8 @@ internal sealed class LogisticFit(int weightCount)
     public double Bias => _weights[^1];
 
     /// <summary>The log-odds that a patch shows an atom.</summary>
-    public static double LogOdds(ReadOnlySpan<double> patch, ReadOnlySpan<double> weights, double bias)
-    {
-        double sum = bias;
-        for (int i = 0; i < patch.Length; i++)
-        {
-            sum += patch[i] * weights[i];
-        }
-
-        return sum;
-    }
+    public static double LogOdds(ReadOnlySpan<double> patch, ReadOnlySpan<double> weights, double bias) =>
+        bias + Vectors.Dot(patch, weights);
 
     /// <summary>
     /// Runs gradient descent from the current weights; returns the mean cross-entropy at the last step.
@@ -72,11 +64,7 @@ internal sealed class LogisticFit(int weightCount)
             double signed = isAtom ? -odds : odds;
             double error = (1 / (1 + Math.Exp(-odds))) - (isAtom ? 1 : 0);
             loss += Math.Max(signed, 0) + Math.Log(1 + Math.Exp(-Math.Abs(signed)));
-            for (int i = 0; i < patch.Length; i++)
-            {
-                _gradient[i] += error * patch[i];
-            }
-
+            Vectors.AddScaled(_gradient, error, patch);
             _gradient[^1] += error;
         }
 

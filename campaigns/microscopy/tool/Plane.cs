@@ -47,17 +47,17 @@ internal sealed record Plane(int SizePixels, double[] Values)
     {
         int reach = kernel.Length / 2;
         double[] turned = new double[Values.Length];
+        double[] padded = new double[SizePixels + (2 * reach)];
         for (int y = 0; y < SizePixels; y++)
         {
+            for (int x = 0; x < padded.Length; x++)
+            {
+                padded[x] = this[Math.Clamp(x - reach, 0, SizePixels - 1), y];
+            }
+
             for (int x = 0; x < SizePixels; x++)
             {
-                double sum = 0;
-                for (int k = 0; k < kernel.Length; k++)
-                {
-                    sum += kernel[k] * this[Math.Clamp(x + k - reach, 0, SizePixels - 1), y];
-                }
-
-                turned[(x * SizePixels) + y] = sum;
+                turned[(x * SizePixels) + y] = Vectors.Dot(kernel, padded.AsSpan(x, kernel.Length));
             }
         }
 
