@@ -110,9 +110,12 @@ needs() {
 ! has lint || start lint 19 scripts/lint.sh --quick
 ! has analyzers || start analyzers 19 scripts/lint.sh --format
 
+is_native() { has end-to-end root browser && [ -e "$results/native" ]; }
+
 say building
 if has analyzers; then
   projects=(Swarm.sln)
+  ! is_native || projects+=(-p:NativeBuildFollows=true)
 elif has browser; then
   projects=(Swarm.sln -p:AnalyzeOnlyReleased=true)
 elif has lint integration end-to-end root; then
@@ -120,10 +123,13 @@ elif has lint integration end-to-end root; then
 else
   projects=(tests/Swarm.UnitTests -p:RunAnalyzers=false)
 fi
+if has analyzers browser lint integration end-to-end root; then
+  build style dotnet build tests/Swarm.StyleRules -c Release -nologo -v quiet -clp:NoSummary
+  projects+=("-p:StyleRules=$PWD/$(library StyleRules)")
+fi
 build build dotnet build "${projects[@]}" -c Release -nologo -v quiet -clp:NoSummary
 
 cores=$(nproc)
-is_native() { has end-to-end root browser && [ -e "$results/native" ]; }
 is_native || start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
