@@ -5,21 +5,39 @@ internal static class SharedCompiler
 {
     internal const string Variable = "SharedCompilationId";
 
+    private const string Mutexes = ".dotnet/shm/global";
+
     /// <summary>The server's name; null if the tests run without one.</summary>
     internal static string? Id => Environment.GetEnvironmentVariable(Variable);
 
     /// <summary>
     /// Lets builds with another <c>XDG_RUNTIME_DIR</c> find the server. They look for its named mutex, which .NET keeps
-    /// below that folder, and would each start a server of their own.
+    /// below that folder, and would each start a server of their own. .NET follows no symbolic link there.
     /// </summary>
     internal static void MakeVisibleIn(string runtimeFolder)
     {
-        if (Id is not null)
+        string own = Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") ?? Path.Combine(
+            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".dotnet/corefx/Runtime/SharedMemory");
+        string mutex = Path.Combine(own, Mutexes, $"{Id}.server");
+        if (Id is null || !File.Exists(mutex))
         {
-            string own = Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") ?? Path.Combine(
-                Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
-                ".dotnet/corefx/Runtime/SharedMemory");
-            Directory.CreateSymbolicLink(Path.Combine(runtimeFolder, ".dotnet"), Path.Combine(own, ".dotnet"));
+            return;
+        }
+
+        foreach (string name in Mutexes.Split('/'))
+        {
+            runtimeFolder = Directory.CreateDirectory(
+                Path.Combine(runtimeFolder, name),
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute).FullName;
+        }
+
+        try
+        {
+            File.CreateHardLink(Path.Combine(runtimeFolder, Path.GetFileName(mutex)), mutex);
+        }
+        catch (IOException)
+        {
+            // The folders are on different file systems, so the builds are only slower.
         }
     }
 }
