@@ -33,7 +33,10 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
                 return new string((char)('a' + i), 3000);
             }
             """);
-        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+
+        // Otherwise the command follows the log of a slow call, and so shows the call, which writes its value.
+        await using ChildProgram run =
+            swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a", "--output", "quiet"]);
         string id = await swarm.Queries.WaitUntilKnownAsync("last", "a", s_limit);
         int completed = 0;
         await swarm.Queries.FollowAsync(id, "a", s_limit, change =>
@@ -48,7 +51,7 @@ public sealed class LoggedValueTests(TestPrograms programs, ITestOutputHelper ou
         swarm.Open("gate");
 
         CommandResult result = (await run.WaitAsync(s_limit)).AssertSuccess();
-        Assert.Contains("= 43 42 42 72000", result.Output);
+        Assert.Contains("= 43 42 42 72000", result.Error);
         Assert.Contains("so it is computed again", result.Error);
         foreach ((string path, string value) in new[]
         {
