@@ -70,8 +70,11 @@ internal static class Processes
     {
         try
         {
-            return IsAlive(processId)
-                && (IsIn($"/proc/{processId}/cmdline", text) || IsIn($"/proc/{processId}/environ", text));
+            // The kernel's threads have no command line, and asking each for its environment would throw.
+            string command = Read($"/proc/{processId}/cmdline");
+            return command.Length > 0 && IsAlive(processId)
+                && (command.Contains(text, StringComparison.Ordinal)
+                    || Read($"/proc/{processId}/environ").Contains(text, StringComparison.Ordinal));
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
@@ -79,6 +82,5 @@ internal static class Processes
         }
     }
 
-    private static bool IsIn(string file, string text) =>
-        Encoding.UTF8.GetString(File.ReadAllBytes(file)).Contains(text, StringComparison.Ordinal);
+    private static string Read(string file) => Encoding.UTF8.GetString(File.ReadAllBytes(file));
 }
