@@ -39,6 +39,8 @@ public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_process_loads_a_captured_value_once_and_a_call_that_changes_it_fails()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -59,6 +59,8 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Special_files_work_and_a_failed_workflow_is_resumed()
     {
         TestSwarm swarm = await solo.UseAsync();

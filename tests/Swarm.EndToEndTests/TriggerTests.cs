@@ -171,6 +171,8 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Results_in_the_watched_folder_fire_nothing_and_the_latest_firing_s_file_stays()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");

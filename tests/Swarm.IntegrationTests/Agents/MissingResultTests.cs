@@ -23,6 +23,8 @@ public sealed class MissingResultTests
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_result_is_away_until_its_agent_is_evicted_and_then_lost_until_it_is_made_again()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -11,6 +11,8 @@ namespace Swarm.IntegrationTests.Workers;
 public sealed class WorkerDataTests
 {
     [RequiresTool("nats-server", "python3")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public Task A_worker_with_copies_honors_the_settings() => RunAllAsync(copies: true);
 
     [RequiresTool("nats-server", "python3")]

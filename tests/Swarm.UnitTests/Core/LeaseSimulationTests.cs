@@ -10,6 +10,8 @@ public sealed class LeaseSimulationTests
 
     [Theory]
     [MemberData(nameof(Outages))]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void A_long_job_starts_again_only_after_its_lease_and_one_result_counts(string outage) =>
         Assert.Null(LeaseCommand.ProblemOf(outage));
 

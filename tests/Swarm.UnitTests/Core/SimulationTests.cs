@@ -120,6 +120,8 @@ public sealed class SimulationTests
     [InlineData(AgreementMode.AllToAll)]
     [InlineData(AgreementMode.Collector)]
     [InlineData(AgreementMode.SingleVote)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Runs_of_an_agent_that_cannot_append_are_revoked_and_run_elsewhere(AgreementMode mode)
     {
         int revoked = 0;
@@ -174,6 +176,8 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void A_hung_run_is_revoked_after_its_limit()
     {
         int revoked = 0;

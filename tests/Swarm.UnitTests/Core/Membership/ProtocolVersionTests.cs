@@ -132,6 +132,8 @@ public sealed class ProtocolVersionTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Rolling_upgrades_under_faults_break_no_rule_and_end_at_the_next_version()
     {
         for (ulong seed = 1; seed <= 12; seed++)

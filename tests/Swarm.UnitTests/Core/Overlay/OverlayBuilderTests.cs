@@ -49,6 +49,8 @@ public sealed class OverlayBuilderTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void No_builder_beats_the_lower_bound() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {

@@ -48,6 +48,8 @@ public sealed class BanditPolicyTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Work_that_fails_everywhere_for_a_while_still_runs_everywhere()
     {
         BatchCluster cluster = Run("bandit", 40, _ => "work", (_, _, seconds) => seconds < 5);

@@ -12,6 +12,8 @@ public sealed class CustomPolicySimulationTests
     [InlineData(0)]
     [InlineData(20_000)]
     [InlineData(400_000)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void No_answer_breaks_an_invariant_or_stops_the_work(long maxMicros)
     {
         (int rankings, int choices) = (0, 0);
