@@ -104,6 +104,14 @@ internal sealed class CampaignFolder(string root)
     private static async ValueTask<LocalFile> ReadOneAsync(
         string path, string full, CancellationToken cancellationToken)
     {
+        if (SpecialFiles.Is(full))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(UserFiles.PathOf(path) ?? path, 300)}' is a pipe, a socket or a device, which cannot "
+                + "be sent. Save its data in a file, or move it out of the input.");
+        }
+
         try
         {
             using FileStream file = new(

@@ -5,8 +5,8 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// Chooses the inputs that make up a project's folder. Hidden files, broken links, the campaign file and the results
-/// that this campaign has saved there stay behind. A folder without any of those is one input.
+/// Chooses the inputs that make up a project's folder. Hidden and special files, broken links, the campaign file and
+/// the results that this campaign has saved there stay behind. A folder without any of those is one input.
 /// </summary>
 internal sealed class ProjectFolder
 {
@@ -88,7 +88,7 @@ internal sealed class ProjectFolder
                 + (_behind.Count > MaxNamed ? $" and {_behind.Count - MaxNamed} more" : "");
             Console.Error.WriteLine(
                 $"Project {Printable.Of(_root, 300)}: {_files.Count} file(s), {ByteSizes.Format(_sizeBytes)}."
-                + (_behind.Count > 0 ? $" Not sent, because hidden or a broken link: {behind}." : ""));
+                + (_behind.Count > 0 ? $" Not sent, because hidden, special or a broken link: {behind}." : ""));
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class ProjectFolder
                 isWhole = false;
             }
             else if (Path.GetFileName(entry) is ['.', ..] and not FolderTime
-                || IsBroken(target) || target == real || above.Contains(target))
+                || IsBroken(target) || SpecialFiles.Is(target) || target == real || above.Contains(target))
             {
                 (isWhole, hasHidden) = (false, true);
                 LeaveBehind(name, entry);

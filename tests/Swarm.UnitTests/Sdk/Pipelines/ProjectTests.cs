@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
@@ -38,6 +39,25 @@ public sealed class ProjectTests : IDisposable
             graph.Files.Select(file => RefPath.BaseName(file.Path)).Where(name => name[0] != '.')
                 .Order(StringComparer.Ordinal));
         Assert.Equal([new SavedOutput("", "flow")], flow.Results);
+    }
+
+    [Fact]
+    public async Task A_pipe_stays_behind_in_a_project_and_is_refused_in_another_input()
+    {
+        Array.ForEach(["p/Snakefile", "p/data/a"], path => _folder.Write(path));
+        File.CreateSymbolicLink(_folder.PathOf("p/empty"), "/dev/null");
+        using Process making = Process.Start("mkfifo", [_folder.PathOf("p/data/pipe")]);
+        await making.WaitForExitAsync();
+        Campaign project = _folder.Start();
+        project.Step("flow").Snakemake("../p");
+        Campaign reader = _folder.Start();
+        reader.Step("list").Bash($"ls {new UserFile("data", _folder.PathOf("p"))}");
+
+        ActivitySpec flow = Assert.Single((await GraphOf(project)).Activities);
+        SwarmException refused = await Assert.ThrowsAnyAsync<SwarmException>(() => GraphOf(reader));
+
+        Assert.Equal(["Snakefile", "data/a", "empty", ".swarm-times"], flow.Inputs.Select(input => input.Name));
+        Assert.Contains("data/pipe' is a pipe, a socket or a device", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
