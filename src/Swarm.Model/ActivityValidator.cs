@@ -25,6 +25,9 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
         return InferPlacement();
     }
 
+    /// <summary>Whether an output can go to a URL.</summary>
+    internal static bool CanWrite(DataRef.Uri url) => url.IsMarked || s_writableSchemes.Contains(url.Scheme);
+
     private void CheckName()
     {
         if (Names.ProblemOf(activity.Name) is { } problem)
@@ -166,7 +169,7 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
         foreach (DataRef output in activity.Outputs)
         {
             CheckPlace(output, "writes");
-            if (output is DataRef.Output || (output is DataRef.Uri uri && !s_writableSchemes.Contains(uri.Scheme)))
+            if (output is DataRef.Output || (output is DataRef.Uri uri && !CanWrite(uri)))
             {
                 Add(
                     $"it writes '{Printable.Of(output.Redacted)}'",

@@ -9,7 +9,8 @@ namespace Swarm.Model;
 /// <remarks>
 /// References have their own parser because <see cref="System.Uri"/> lowercases names and treats <c>B://file</c> as a
 /// host. A reference cannot escape its root: <c>..</c> is resolved where possible and rejected otherwise. A reference
-/// to a single file may end with its digest: <c>file:///x#sha256=…</c>.
+/// to a single file may end with its digest: <c>file:///x#sha256=…</c>. A URL whose scheme is not built in, and so
+/// could be an agent's name, is written <c>url:root://host/x</c>.
 /// </remarks>
 public abstract record DataRef
 {
@@ -84,8 +85,14 @@ public abstract record DataRef
 
         internal bool IsWeb => Scheme is "http" or "https";
 
+        /// <summary>Whether its scheme is one of the <see cref="StorageSchemes"/>.</summary>
+        internal bool IsMarked => !StorageSchemes.IsBuiltIn(Scheme);
+
+        /// <summary>Its text for other programs, without the mark.</summary>
+        internal string Url => $"{Scheme}://{Rest}{DigestSuffix}";
+
         /// <inheritdoc/>
-        public override string ToString() => $"{Scheme}://{Rest}{DigestSuffix}";
+        public override string ToString() => IsMarked ? StorageSchemes.Mark + Url : Url;
     }
 
     /// <summary>A file or folder beside the campaign file; it is uploaded with the campaign.</summary>
@@ -195,6 +202,11 @@ public abstract record DataRef
         if (IsReservedScheme(scheme))
         {
             return ParseRegistered(text, scheme.ToLowerInvariant(), rest);
+        }
+
+        if (scheme.StartsWith(StorageSchemes.Mark, StringComparison.Ordinal))
+        {
+            return StorageSchemes.UrlOf(scheme[StorageSchemes.Mark.Length..].ToLowerInvariant(), rest);
         }
 
         bool absolute = rest.StartsWith('/');

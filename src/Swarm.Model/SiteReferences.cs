@@ -58,7 +58,10 @@ internal static class SiteReferences
         // As when arguments are expanded, the longest reference wins.
         (DataRef Old, string From, string To)[] mentions =
         [
-            .. activity.Inputs.Zip(references, (input, next) => (input.Ref, From: $"{input.Ref}", $"{next}"))
+            .. activity.Inputs.Zip(references)
+                .SelectMany(
+                    one => SpellingsOf(one.First.Ref, one.Second),
+                    (one, text) => (one.First.Ref, From: text, $"{one.Second}"))
                 .OrderByDescending(one => one.From.Length),
         ];
         return activity with
@@ -67,6 +70,11 @@ internal static class SiteReferences
             Arguments = [.. activity.Arguments.Select(argument => Replace(argument, mentions))],
         };
     }
+
+    // XRootD's URLs have two slashes after the host, which parsing has removed.
+    private static string[] SpellingsOf(DataRef old, DataRef next) =>
+        next is DataRef.Uri { IsMarked: true } && $"{old}".Split('/', 4) is [var scheme, _, [_, ..] host, var path]
+            ? [$"{old}", $"{scheme}//{host}//{path}"] : [$"{old}"];
 
     private static bool Mentions(ActivitySpec activity, string site) =>
         AreIn(activity) && In(activity).Contains(site, StringComparer.Ordinal);

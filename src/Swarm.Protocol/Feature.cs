@@ -137,6 +137,13 @@ internal sealed record Feature(string Name, string Description)
     internal static Feature RaisedWalltimes { get; } = OfActivityOrBody(
         "raised-walltimes", "retries that raise a walltime without a time limit", BatchSystems.RaisesOnlyWalltime);
 
+    /// <summary>It needs protocol 24, because an older agent cannot decode such a reference.</summary>
+    internal static Feature StorageCommands { get; } = OfActivityOrBody(
+        "storage-commands",
+        "URLs that a command transfers",
+        activity => StorageSchemes.AreIn(activity)
+            || activity.Expansion?.Bounds?.Data.Any(StorageSchemes.IsMarked) == true);
+
     /// <summary>The features of an activity that need protocol 24.</summary>
     internal static IReadOnlyList<Feature> StartControls { get; } =
     [
@@ -241,6 +248,7 @@ internal sealed record Feature(string Name, string Description)
         .. StartControls,
         FailureLimits,
         RaisedWalltimes,
+        StorageCommands,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -191,6 +191,9 @@ public static class ProtocolVersion
     /// <summary>An agent can give back an attempt that it has not started, which counts as no requeue.</summary>
     public const int GivenBackRuns = 24;
 
+    /// <summary>A reference can be a URL with any scheme, and its activity needs an agent that offers that.</summary>
+    public const int StorageCommands = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -5,7 +5,7 @@ namespace Swarm.Core.Views;
 /// <summary>
 /// What an agent offers. It is published once per incarnation, so that all members use the same values.
 /// </summary>
-/// <param name="Plugins">The names of its plugins.</param>
+/// <param name="Plugins">The names of its plugins, and its offers of URL schemes, such as <c>root://</c>.</param>
 /// <param name="Tags">The tags that placements can select.</param>
 /// <param name="Aliases">Other names for it in references and placements.</param>
 /// <param name="Resources">The total resources available to runs.</param>
@@ -101,6 +101,11 @@ public sealed record Capabilities(
         if (EnvironmentOptions.FindMissingPlugin(activity, Plugins) is { } provider)
         {
             return $"it has no plugin '{provider}' for the activity's environment ('swarm plugin list' says why)";
+        }
+
+        if (StorageSchemes.FindObstacle(activity, Plugins) is { } noCommand)
+        {
+            return noCommand;
         }
 
         if (activity.Placement.Group is not null && Workers is not null)

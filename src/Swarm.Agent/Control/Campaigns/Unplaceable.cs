@@ -32,7 +32,8 @@ internal static class Unplaceable
             var kind = (
                 (spec.Plugin, spec.IsGenerated, spec.StaysAtSite), spec.Placement, spec.Resources,
                 spec.TimeLimit, spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
-                string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
+                string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>())
+                    + SchemesOf(spec));
 
             // Whether it may leave the site or go to a worker also depends on what else it reads and uses.
             if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0 || hasWorkers) && problems.Count < MaxProblems
@@ -53,6 +54,11 @@ internal static class Unplaceable
         queries.Departures.Select(gone => gone.Member).Concat(queries.Candidates).Where(one =>
             queries.View.Find(one.Agent) is null && one.Capabilities.EndsMicros == 0
             && queries.GetEvictionReason(one.Agent) is null);
+
+    private static string SchemesOf(ActivitySpec spec) => !StorageSchemes.AreIn(spec) ? "" : string.Join(
+        ' ',
+        spec.Inputs.SelectMany(input => input.Mirrors.Prepend(input.Ref)).OfType<DataRef.Uri>()
+            .Select(url => url.Scheme).Concat(spec.Outputs.OfType<DataRef.Uri>().Select(url => $">{url.Scheme}")));
 
     private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
         ? []

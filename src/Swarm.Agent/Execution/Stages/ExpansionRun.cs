@@ -190,8 +190,15 @@ internal sealed class ExpansionRun(AttemptScope attempt, TransferTracker transfe
             ExpansionKind.Condition => new ExpansionResult(IsTrue(text) ? [""] : []),
             ExpansionKind.Loop => new ExpansionResult(IsTrue(text) ? [] : [""]),
             _ when text?.Trim() is "" => throw Unusable("is empty; write {} for a sub-campaign without activities"),
-            _ => new ExpansionResult([], GeneratorInput.Parse(text ?? "{}")),
+            _ => new ExpansionResult([], WithUrls(GeneratorInput.Parse(text ?? "{}"), expansion.Bounds)),
         };
+    }
+
+    private static SubCampaign WithUrls(SubCampaign body, ExpansionBounds? bounds)
+    {
+        List<CampaignProblem> problems = [];
+        SubCampaign resolved = UrlResolver.Within(bounds, problems).Resolve(body);
+        return problems.Count == 0 ? resolved : throw new CampaignInvalidException(problems);
     }
 
     // Null for an optional output that was not written.
