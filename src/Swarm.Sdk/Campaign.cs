@@ -328,14 +328,18 @@ public sealed partial class Campaign
         return LatestRun = new CampaignRun(client, frozen.Graph.Id, ownsClient: false) { Warnings = warnings };
     }
 
+    /// <summary>The swarm's <see cref="SwarmSchemes"/>; null until it has been asked.</summary>
+    internal string[]? Schemes { get; set; }
+
     /// <summary>Checks the campaign and reads its files, without sending anything.</summary>
     internal Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken) =>
-        new CampaignFreezer(this, null).FreezeAsync(cancellationToken);
+        new CampaignFreezer(this, null) { IsOffline = true }.FreezeAsync(cancellationToken);
 
     /// <summary>The same for the swarm of a client, or with null for the default one.</summary>
     internal async Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken)
     {
         LaterCampaigns.Number(this);
+        Schemes = null;
         MapActivities = await MapWidth.ChooseAsync(this, client, cancellationToken).ConfigureAwait(false);
         FrozenCampaign frozen =
             await new CampaignFreezer(this, client).FreezeAsync(cancellationToken).ConfigureAwait(false);

@@ -60,6 +60,26 @@ public sealed class CampaignFileTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public async Task A_campaign_with_agents_and_URLs_is_planned_and_drawn_without_an_agent()
+    {
+        await using TestHome home = new();
+        string file = home.File(
+            "campaign.cs",
+            """
+            var c = new Swarm.Sdk.Campaign("c");
+            c.Transfer("copy", from: "hpc://runs/7", to: "dav://127.0.0.1/out");
+            await c.DispatchAsync();
+            """);
+
+        foreach (string command in (string[])["plan", "graph"])
+        {
+            CommandResult result = await home.RunAsync("campaign", command, file);
+            Assert.Contains("copy", result.AssertSuccess().Output, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task A_file_that_is_older_than_its_last_build_by_the_sdk_is_compiled()
     {
         await using TestHome home = new();

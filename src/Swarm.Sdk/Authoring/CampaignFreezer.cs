@@ -20,6 +20,10 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
 
     private readonly List<CampaignProblem> _problems = open?.Problems ?? [];
     private readonly SortedSet<string> _earlier = new(StringComparer.Ordinal);
+    private SwarmException? _unanswered;
+
+    /// <summary>Whether it takes the default URL schemes, instead of asking the swarm.</summary>
+    internal bool IsOffline { get; init; }
 
     /// <summary>Whether result reuse is disabled, even for repeatable activities.</summary>
     internal static bool IsFresh => Environment.GetEnvironmentVariable(FreshVariable) is { Length: > 0 };
@@ -29,7 +33,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
         ?? (Environment.GetEnvironmentVariable(IdVariable) is { Length: > 0 } given ? given : campaign.Id);
 
     /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
-    /// <exception cref="SwarmException">A file cannot be read, or the campaign exceeds a limit.</exception>
+    /// <exception cref="SwarmException">A file cannot be read, a limit is exceeded, or no agent answers.</exception>
     internal async Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken)
     {
         if (CampaignValidator.CheckCount(campaign.Activities.Count) is { } tooMany)
@@ -41,6 +45,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
         CampaignId id = open?.Id ?? ReadId();
         PipelineFreezer pipeline = new(campaign, _problems, open);
         ActivitySpec[] activities = pipeline.Freeze();
+        UrlResolver? urls = await FindUrlsAsync(activities, cancellationToken).ConfigureAwait(false);
+        activities = urls is null ? activities : Array.ConvertAll(activities, urls.Resolve);
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
         activities = [.. activities.Select(new PythonImports(folder, activities).AddTo)];
         ActivitySpec[] withBodies = [.. activities.SelectMany(activity => activity.WithBodies())];
@@ -60,6 +66,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
         activities = open is null || _problems.Count > 0 ? activities : OpenDraft.Declare(activities, carried);
         DataRef[] marks = before is not null ? []
             : [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
+        marks = urls is null ? marks : [.. marks.Select(mark => urls.Resolve(mark, null))];
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
         files = before is null ? files : [.. files.IntersectBy(graph.LatestFiles, file => file.Carried)];
         FrozenCampaign frozen = new(graph, before is null ? CampaignBytes.Encode(graph) : default, files)
@@ -90,7 +97,35 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
             _problems.AddRange(ResultPlaces.InInputFolder(graph, results));
         }
 
-        return _problems.Count == 0 ? frozen : throw new CampaignInvalidException(_problems);
+        if (_problems.Count > 0)
+        {
+            throw new CampaignInvalidException(_problems);
+        }
+
+        return _unanswered is null ? frozen : throw _unanswered;
+    }
+
+    // Null if no reference could be a URL for a command, which saves the request.
+    private async Task<UrlResolver?> FindUrlsAsync(ActivitySpec[] activities, CancellationToken cancellationToken)
+    {
+        if (!activities.SelectMany(one => one.WithBodies()).Any(UrlResolver.MayApplyTo)
+            && !campaign.KeptAtSite.Any(data => UrlResolver.MayApplyTo(Campaign.Read(data))))
+        {
+            return null;
+        }
+
+        try
+        {
+            string[] schemes = IsOffline ? SwarmSchemes.Default : await SwarmSchemes
+                .ReadAsync(campaign, client, open?.Graph?.Id, cancellationToken).ConfigureAwait(false);
+            return new UrlResolver(schemes, _problems);
+        }
+        catch (SwarmException failure)
+        {
+            // The defaults serve only to find the campaign's own problems, which come first.
+            _unanswered = failure;
+            return new UrlResolver(SwarmSchemes.Default, _problems);
+        }
     }
 
     private CampaignId ReadId()

@@ -19,6 +19,9 @@ internal sealed record HostedLaunch(
     bool IsFresh,
     HostedLaunch.EarlierFile[] Earlier)
 {
+    /// <summary>See <see cref="Campaign.Schemes"/>; null for none.</summary>
+    public string[]? Schemes { get; init; }
+
     /// <summary>A <see cref="CarriedFile"/> with its digest as text.</summary>
     internal sealed record EarlierFile(string Path, long SizeBytes, string Content, bool Executable, string Source)
     {

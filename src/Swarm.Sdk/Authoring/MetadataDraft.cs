@@ -45,7 +45,7 @@ internal sealed class MetadataDraft
         {
             Metadata = _own,
             InputMetadata = Files(
-                reference => read.Contains(TextOf(reference)) ? TextOf(reference) : null,
+                reference => Array.Find([TextOf(reference), StorageSchemes.Mark + TextOf(reference)], read.Contains),
                 name => addProblem(
                     $"there is metadata on '{name}', which is not a bundled or outside input",
                     "name the file as in .Reads, or use .OutputMetadata for an output")),

@@ -33,6 +33,7 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
 
         Campaign carrier = new(campaign.Name, first.Graph.Id.Text, campaign.File) { Launch = new() };
         CarriedFile[] earlier = [.. await EarlierOutputs.ResolveNamedAsync(client).ConfigureAwait(false)];
+        campaign.Schemes = await SwarmSchemes.ReadAsync(campaign, client, null, default).ConfigureAwait(false);
         IEnumerable<string> warnings = AddProgram(carrier, earlier);
         FrozenCampaign frozen = await carrier.FreezeAsync(default).ConfigureAwait(false);
         ActivitySpec program = frozen.Graph.Activities[0] with
@@ -139,7 +140,10 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
                 Path.GetFullPath(Path.GetDirectoryName(AgentLocator.Default.StateRoot)!),
                 campaign.MapActivities,
                 CampaignFreezer.IsFresh,
-                [.. earlier.Select(HostedLaunch.EarlierFile.Of)]),
+                [.. earlier.Select(HostedLaunch.EarlierFile.Of)])
+            {
+                Schemes = campaign.Schemes,
+            },
         };
         program.Reads(Bundle(
             JsonSerializer.SerializeToUtf8Bytes(launch, LaunchJson.Default.LaunchRequest), HostedProgram.LaunchFile));

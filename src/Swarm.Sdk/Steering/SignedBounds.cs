@@ -17,6 +17,7 @@ internal static class SignedBounds
         IEnumerable<DataRef> used = steps.SelectMany(step => step.Inputs
             .Where(input => !TriggerInputs.IsPlaceholder(input)).SelectMany(input => input.Mirrors.Prepend(input.Ref))
             .Concat(step.Outputs).Concat(new[] { step.WorkingDirectory, step.OutputDirectory }.OfType<DataRef>()));
+        IEnumerable<string> data = given.Data.Select(new UrlResolver(campaign.Schemes ?? [], []).Resolve);
         ExpansionBounds activities = new()
         {
             Plugins = given.Plugins ??
@@ -25,7 +26,7 @@ internal static class SignedBounds
                     .Union(campaign.Launch.Pipeline.Profile.Select(entry => entry.By).OfType<string>()),
             ],
             Placements = given.Placements,
-            Data = [.. given.Data.Union(used.Where(data => data is DataRef.At or DataRef.Uri).Select(one => $"{one}"))],
+            Data = [.. data.Union(used.Where(one => one is DataRef.At or DataRef.Uri).Select(one => $"{one}"))],
             MaxActivities = given.MaxActivities,
         };
         IEnumerable<string> secrets = steps.SelectMany(EnvironmentOptions.SecretsOf).Select(one => one.Name);

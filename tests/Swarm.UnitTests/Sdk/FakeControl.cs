@@ -125,6 +125,9 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>What <c>ListAgents</c> answers.</summary>
     public ListAgentsReply Agents { get; set; } = new();
 
+    /// <summary>Whether it has <c>ListAgents</c>, which the stand-ins of users may lack.</summary>
+    public bool HasRoster { get; set; } = true;
+
     /// <summary>What <c>ShowOverlay</c> answers.</summary>
     public ShowOverlayReply Overlay { get; set; } = new();
 
@@ -354,7 +357,7 @@ public sealed class FakeControl : IAsyncDisposable
         }
 
         public override Task<ListAgentsReply> ListAgents(ListAgentsRequest request, ServerCallContext context) =>
-            fake.Answer(() => fake.Agents);
+            fake.HasRoster ? fake.Answer(() => fake.Agents) : base.ListAgents(request, context);
 
         public override Task<ShowOverlayReply> ShowOverlay(ShowOverlayRequest request, ServerCallContext context) =>
             fake.Answer(() => fake.Overlay);
