@@ -26,4 +26,13 @@ public sealed record MoverOptions
 
     /// <summary>The S3 endpoints for <c>s3://</c>. Default none.</summary>
     public IReadOnlyList<S3Options> S3 { get; init; } = [];
+
+    /// <summary>The commands for further URL schemes. Default: the presets whose programs are on PATH.</summary>
+    public IReadOnlyList<CommandOptions> Commands { get; init; } = [];
+
+    /// <summary>The credentials for those commands. Default: the ones that the agent's account has.</summary>
+    public IReadOnlyList<CommandCredentialOptions> CommandCredentials { get; init; } = [];
+
+    /// <summary>The configuration errors, each with its key.</summary>
+    internal IEnumerable<string> GetProblems() => Movers.CommandProblems.Of(this);
 }

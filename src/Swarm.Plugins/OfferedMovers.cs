@@ -3,7 +3,7 @@ using Swarm.Plugins.Movers;
 
 namespace Swarm.Plugins;
 
-/// <summary>Builds an agent's movers: the site's own and the built-in ones.</summary>
+/// <summary>Builds an agent's movers: the site's own, the built-in ones, and those of commands.</summary>
 public static class OfferedMovers
 {
     /// <summary>
@@ -30,7 +30,12 @@ public static class OfferedMovers
         }
 
         IDataMover[] own = [.. loaded, .. programs];
-        return [.. own, .. BuiltInMovers.All(options, tools).Where(one => !IsReplaced(one)).Select(Guard)];
+        return
+        [
+            .. own,
+            .. BuiltInMovers.All(options, tools).Where(one => !IsReplaced(one)).Select(Guard),
+            .. CommandSetup.MoversOf(options, own.SelectMany(mover => mover.Schemes), tools).Select(Guard),
+        ];
 
         bool IsReplaced(IDataMover builtIn) => builtIn is S3Mover or FtpMover
             && own.Any(mover => mover.Name == builtIn.Name || mover.Schemes.Contains(builtIn.Name));

@@ -205,14 +205,14 @@ public sealed record AgentOptions
         Allow = Allow.Count > 0 ? new AllowPolicy([.. Allow.Select(one => one.Rule)]) : AllowPolicy.Founders,
         EndsMicros = Shift.Lasts is { } lasts ? (now + lasts).ToUnixTimeMilliseconds() * 1000 : 0,
 
-        // Pilots inherit the settings for environments, and are expected to have this host's tools for them.
+        // Pilots inherit the settings for environments and movers, and are expected to have this host's tools.
         Pilots = Pilots.Offer is not { } offer ? null : offer with
         {
             Plugins =
             [
                 .. offer.Plugins.Where(name => name != Expansion.Plugin || !Execution.RefuseGenerated),
                 .. plugins.Where(name => name is EnvironmentOptions.CondaPlugin or EnvironmentOptions.ModulesPlugin
-                    or EnvironmentOptions.RegistryPlugin),
+                    or EnvironmentOptions.RegistryPlugin || StorageSchemes.OfferedBy(name) is not null),
             ],
         },
     };

@@ -41,6 +41,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
                 .Concat(options.Agreement.GetProblems())
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
+                .Concat(options.Movers.GetProblems())
                 .Concat(options.Execution.GetProblems())
                 .Concat(options.Peers.GetProblems())
                 .Concat(options.Workers.GetProblems())

@@ -16,7 +16,7 @@ public sealed class AgentVariables(AgentOptions options)
     [
         "XDG_STATE_HOME", "XDG_DATA_HOME", "XDG_CACHE_HOME", "DOTNET_ROOT", CondaRequest.CudaVariable,
         .. RunEnvironment.AllNames(options.Execution), .. GpuPool.Settings, .. EnvironmentTools.Settings,
-        .. ToolSearch.Passed, .. HttpTransport.ProxyVariables,
+        .. ToolSearch.Passed, .. HttpTransport.ProxyVariables, .. StorageSession.Passed,
     ];
 
     /// <summary>Whether the agent uses a variable.</summary>

@@ -66,14 +66,17 @@ internal sealed class PluginService(
         ];
         string[] cluster =
             [.. usable.Where(name => options.HasDefaultCores && plugins.Find(name) is { WaitsElsewhere: true })];
-        _facts = new LocalAgentInfo(
-            options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()) with { ClusterPlugins = cluster });
         MoverTools tools = new(processes, options.Fabric.StallTimeout, time)
         {
             TemporaryFolder = folders.Scratch,
             CanWorkWait = () => format.Value.HasWaits,
+            SandboxesAll = options.Execution.Sandbox == SandboxUse.Always,
         };
         _movers = new MoverCatalog(await OfferedMovers.OfAsync(options.Movers, tools, cancellationToken));
+        _facts = new LocalAgentInfo(
+            options.Id,
+            options.Endpoint,
+            options.Offer([.. usable, .. _movers.Offers], time.GetUtcNow()) with { ClusterPlugins = cluster });
     }
 
     // The worker groups, which stop after the core, still cancel their jobs through the plugins.

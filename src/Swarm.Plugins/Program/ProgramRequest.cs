@@ -38,11 +38,11 @@ internal static class ProgramRequest
         Line(("campaign", job.Campaign), ("activity", job.Activity), ("attempt", job.Attempt), ("handle", job.Handle));
 
     /// <summary>The request for a mover's <c>list</c>.</summary>
-    internal static string List(DataRef.Uri remote) => Line(("place", remote.ToString()));
+    internal static string List(DataRef.Uri remote) => Line(("place", remote.Url));
 
     /// <summary>The request for a mover's <c>fetch</c> and <c>send</c>.</summary>
     internal static string Move(MoveRequest move) => Line(
-        ("place", move.Remote.ToString()),
+        ("place", move.Remote.Url),
         ("here", move.LocalPath),
         ("files", ArrayOf(move.Files.Select(file => ObjectOf(("file", file.Path), ("path", move.PathOf(file)))))),
         ("maxBytesPerSecond", move.MaxBytesPerSecond));

@@ -23,6 +23,7 @@ public sealed class PluginListTests
                  "s3: overhead 0.1 s, for 1,000 files 20.1 s", // No schemes until it is configured.
                 "ftp: fetches ftp://, overhead 1 s, for 1,000 files 1000 s",
             ],
-            movers.Select(one => $"{one.Name}: {string.Join(", ", one.Offers)}"));
+            // Those of the presets follow, if their programs are installed.
+            movers.Take(7).Select(one => $"{one.Name}: {string.Join(", ", one.Offers)}"));
     }
 }

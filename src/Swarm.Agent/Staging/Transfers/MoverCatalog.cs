@@ -13,6 +13,13 @@ internal sealed class MoverCatalog(IReadOnlyList<IDataMover> movers, TimeProvide
     internal IReadOnlyList<IDataMover> Movers { get; } =
         [.. movers.Select(mover => GuardedMover.Of(mover, time ?? TimeProvider.System))];
 
+    /// <summary>The schemes that are not built in, as the agent lists them among its plugins.</summary>
+    internal IEnumerable<string> Offers =>
+        from mover in Movers
+        from scheme in mover.Schemes.Where(StorageSchemes.CanBe)
+        group mover.CanSend by scheme into same
+        select StorageSchemes.OfferOf(same.Key, canSend: same.Contains(true));
+
     /// <summary>The owner for whom movers act in an attempt; anonymous if this agent distrusts the claim.</summary>
     internal static DataOwner OwnerOf(RunOrder order) =>
         order.Owner is { VerificationError: null } owner
