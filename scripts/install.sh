@@ -25,7 +25,9 @@ declare -A PROOF=(
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
   [sqlite3]=sqlite3 [bindfs]=bindfs [mpich]=mpicc.mpich [libmpich-dev]=/usr/share/doc/libmpich-dev
   [openmpi-bin]=mpirun.openmpi [libopenmpi-dev]=/usr/share/doc/libopenmpi-dev
-  [tinyproxy-bin]=tinyproxy
+  [tinyproxy-bin]=tinyproxy [openssl]=openssl [globus-gridftp-server-progs]=globus-gridftp-server
+  [gfal2-util-scripts]=gfal-copy [gfal2-plugin-file]=/usr/share/doc/gfal2-plugin-file
+  [gfal2-plugin-gridftp]=/usr/share/doc/gfal2-plugin-gridftp
   [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
 RUN="nats-server rsync openssh-client e2fsprogs"
@@ -39,6 +41,7 @@ DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules i
 DEFAULT="$DEFAULT shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
 TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
+TEST="$TEST openssl globus-gridftp-server-progs gfal2-util-scripts gfal2-plugin-file gfal2-plugin-gridftp"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed python3-numpy etcd-server"
 
@@ -93,6 +96,16 @@ if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $llama/complete ] && command 
   micromamba create -y -p "$PWD/$llama" -c conda-forge --override-channels 'llama.cpp=*=cpu*' >artifacts/llama.log 2>&1 \
     && touch $llama/complete \
     || { tail -n 5 artifacts/llama.log >&2; echo "install.sh: llama.cpp was not installed" >&2; }
+fi
+
+# The servers and clients of the storage tests. They are not on PATH, where every agent would offer their schemes.
+storage=artifacts/tools/storage
+if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $storage/complete ] && command -v micromamba >/dev/null; then
+  echo "Installing rclone and XRootD from conda-forge (log: artifacts/storage.log)" >&2
+  rm -rf $storage
+  micromamba create -y -p "$PWD/$storage" -c conda-forge --override-channels rclone xrootd >artifacts/storage.log 2>&1 \
+    && touch $storage/complete \
+    || { tail -n 5 artifacts/storage.log >&2; echo "install.sh: rclone and XRootD were not installed" >&2; }
 fi
 
 # The systems that `./bench.sh activities` compares with. No test needs them.

@@ -27,6 +27,12 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>The server of llama.cpp, from conda-forge.</summary>
     public const string LlamaServer = "llama/bin/llama-server";
 
+    /// <summary>rclone from conda-forge, which is also a WebDAV server.</summary>
+    public const string Rclone = "storage/bin/rclone";
+
+    /// <summary>The server of XRootD from conda-forge. Its clients are beside it.</summary>
+    public const string Xrootd = "storage/bin/xrootd";
+
     /// <summary>The setup file of the Lmod that <c>scripts/install.sh</c> unpacks.</summary>
     public const string Lmod = "lmod/init/bash";
 
@@ -64,7 +70,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     private static readonly string[] s_condaForgeTools =
     [
         ForgePython, PegasusPython, LlamaServer, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba",
-        "parsl-perf", "prov-convert", "weed", JupyterPython,
+        "parsl-perf", "prov-convert", "weed", JupyterPython, Rclone, Xrootd,
     ];
 
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
