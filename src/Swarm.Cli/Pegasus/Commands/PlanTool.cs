@@ -139,6 +139,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
             {
                 FrozenCampaign frozen = importer.Import(_file, CampaignId.New(), cancellationToken);
                 OutputPlan outputs = CreateOutputFolders(folder!, importer.Outputs!);
+                frozen = OutputUploads.AddTo(frozen, outputs);
                 isTaken = !_layout.TryCreate(folder!);
                 if (!isTaken)
                 {
@@ -170,6 +171,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
             Sites = given.List("output-sites"),
             Folder = given.Value("output-dir"),
             Map = given.Value("output-map"),
+            CanUpload = true,
         });
         outputs.CreateFolders();
         return outputs;

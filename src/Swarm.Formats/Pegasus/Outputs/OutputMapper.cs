@@ -1,6 +1,7 @@
 using Swarm.Formats.Pegasus.Definitions;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Formats.Yaml;
+using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Outputs;
 
@@ -58,10 +59,10 @@ internal sealed class OutputMapper(ImportContext context, WorkflowScope scope, O
     private WorkflowOutputs Flat()
     {
         string below = Is("pegasus.dir.storage.deep", "true") ? options.RelativeFolder : "";
-        return new(
-            [.. Sites.SelectMany(StorageOf).Select(folder => Path.GetFullPath(Path.Join(folder, below))).Distinct()],
-            [],
-            []);
+        IEnumerable<string> folders = Sites.SelectMany(StorageOf).Select(folder =>
+            folder.Contains("://", StringComparison.Ordinal)
+                ? Path.Join(folder, below) : Path.GetFullPath(Path.Join(folder, below)));
+        return new([.. folders.Distinct()], [], []);
     }
 
     private WorkflowOutputs Fixed(Property mapper) => Find(MapperKey + ".fixed.url") is { } url
@@ -153,10 +154,30 @@ internal sealed class OutputMapper(ImportContext context, WorkflowScope scope, O
             return [Path.TrimEndingDirectorySeparator(path)];
         }
 
+        if (path is null && options.CanUpload && UrlOf(place.Pfn, at) is { } url)
+        {
+            return [url];
+        }
+
         Diagnostics.Error(
             at, $"outputs cannot be saved at {Diagnostics.Quote(place.Pfn)}, which is not a path on this machine",
-            "use a file:// URL of this machine, or --output-sites local with --output-dir");
+            $"use a file:// URL of this machine, {(options.CanUpload ? "a URL that agents can write to, " : "")}"
+            + "or --output-sites local with --output-dir");
         return [];
+    }
+
+    // Null unless an agent can upload there.
+    private string? UrlOf(string text, Position at)
+    {
+        try
+        {
+            return context.Sources.OfUrl(text, at) is DataRef.Uri url && ActivityValidator.CanWrite(url)
+                ? url.ToString().TrimEnd('/') : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
     }
 
     private CatalogSet Read(string file) => CatalogSet.Empty with { Catalogs = [context.Loader.ReadCatalog(file)] };

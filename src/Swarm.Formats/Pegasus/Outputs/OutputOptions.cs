@@ -11,6 +11,9 @@ internal sealed record OutputOptions(string DefaultStorage, string RelativeFolde
     /// <summary>The folder of <c>--output-dir</c>; null for the sites' storage directories.</summary>
     internal string? Folder { get; init; }
 
+    /// <summary>Whether a place may be a URL, because the caller adds the <see cref="OutputUploads"/>.</summary>
+    internal bool CanUpload { get; init; }
+
     /// <summary>The replica catalog of <c>--output-map</c>, which names further places; null for none.</summary>
     internal string? Map { get; init; }
 }

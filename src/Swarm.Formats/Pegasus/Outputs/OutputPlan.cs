@@ -11,10 +11,18 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
     public HashSet<string> Ambiguous { get; init; } = [];
 
     private IEnumerable<string> Folders => Workflows.SelectMany(workflow => workflow.Folders.Concat(
-        workflow.Places.Values.SelectMany(places => places).Select(Path.GetDirectoryName).OfType<string>())).Distinct();
+        workflow.Places.Values.SelectMany(places => places).Select(FolderOf))).Distinct();
+
+    /// <summary>Whether a place is a URL, to which an agent uploads the file, rather than a full path.</summary>
+    internal static bool IsUrl(string place) => !place.StartsWith('/');
 
     /// <summary>The full paths of an activity's file.</summary>
-    internal IEnumerable<string> PlacesOf(string activity, string name) => WorkflowOf(activity).PlacesOf(name);
+    internal IEnumerable<string> PlacesOf(string activity, string name) =>
+        WorkflowOf(activity).PlacesOf(name).Where(place => !IsUrl(place));
+
+    /// <summary>The URLs of an activity's file.</summary>
+    internal IEnumerable<string> UrlsOf(string activity, string name) =>
+        WorkflowOf(activity).PlacesOf(name).Where(IsUrl);
 
     /// <summary>Whether the output replica catalog lists an activity's file.</summary>
     internal bool IsRegistered(string activity, string name) => !Ambiguous.Contains(name)
@@ -28,7 +36,7 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
     /// <exception cref="IOException">One cannot be written.</exception>
     internal void CreateFolders()
     {
-        foreach (string folder in Folders)
+        foreach (string folder in Folders.Where(place => !IsUrl(place)))
         {
             try
             {
@@ -44,6 +52,8 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
             }
         }
     }
+
+    private static string FolderOf(string place) => place[..Math.Max(1, place.LastIndexOf('/'))];
 
     // The name of a generated activity begins with that of its join and a dot.
     private WorkflowOutputs WorkflowOf(string activity)

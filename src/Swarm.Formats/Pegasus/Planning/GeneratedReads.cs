@@ -23,6 +23,8 @@ internal static class GeneratedReads
             ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             string root = (SourceResolver.PathOf(new("", entry, named.Folder)) ?? entry).TrimEnd('/');
+            root = root.Split("://") is [var scheme, _] && StorageSchemes.CanBe(scheme)
+                ? StorageSchemes.Mark + root : root;
             if (IsUsable(root))
             {
                 roots.Add(root);

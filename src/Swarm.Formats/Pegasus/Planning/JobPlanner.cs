@@ -29,6 +29,8 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         Resources = s_stageOutNeeds,
     };
 
+    internal static bool IsForwarder(ActivitySpec activity) => activity.Arguments is ["/bin/sh", "-c", ":"];
+
     /// <summary>Adds the activities of a job.</summary>
     internal PlannedJob Add(JobLinks links)
     {

@@ -83,7 +83,9 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
         }
     }
 
-    private DataRef OfUrl(string url, Position at)
+    /// <summary>The reference for a URL of a catalog, where no scheme is the name of an agent.</summary>
+    /// <exception cref="FormatException">No agent can transfer it.</exception>
+    internal DataRef OfUrl(string url, Position at)
     {
         string[] parts = url.Split("://", 2);
         return (parts[0].ToLowerInvariant(), parts[^1]) switch
@@ -92,6 +94,8 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
             ("scp", var rest) => DataRef.Parse("sftp://" + rest),
             ("go", var rest) => DataRef.Parse("globus://" + rest),
             ("s3" or "s3s", var rest) => DataRef.Parse("s3://" + S3PathOf(rest, at)),
+            (not ("symlink" or "moveto") and var scheme, var rest) when parts.Length > 1 && StorageSchemes.CanBe(scheme)
+                => StorageSchemes.UrlOf(scheme, rest),
             _ => throw new FormatException($"agents cannot fetch {Diagnostics.Quote(url)}"),
         };
     }
@@ -118,6 +122,8 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
             return null;
         }
 
+        // Not every agent has the command for a scheme that is not built in.
+        remote = [.. remote.OrderBy(copy => copy is DataRef.Uri { IsMarked: true })];
         DataRef.Uri[] mirrors = [.. remote.Skip(1).OfType<DataRef.Uri>().Where(ActivityInput.CanBeMirror)];
         if (mirrors.Length < remote.Count - 1)
         {

@@ -91,6 +91,28 @@ public sealed class PegasusOutputTests : IDisposable
         Assert.Equal((false, true), (plan.IsRegistered("tool_a.s", "f.txt"), plan.IsRegistered("tool_a.s", "up")));
     }
 
+    [Theory]
+    [InlineData("", "far", "sftp://far/far")]
+    [InlineData($"{Mapper}=Fixed\n{Mapper}.fixed.url=webdavs://host//out/", "local", "url:webdavs://host/out")]
+    public void An_agent_uploads_each_file_whose_place_is_a_URL(string properties, string site, string folder)
+    {
+        _folder.Write("pegasus.properties", properties);
+        PegasusImporter importer = new(new() { FollowsPlanner = true }, _ => null);
+        string workflow = _folder.WriteWorkflow("""
+            jobs:
+            - {id: a, name: tool, stdout: f.txt}
+            - {id: b, name: tool, uses: [{lfn: d/g, type: output}, {lfn: h, type: output, stageOut: false}]}
+            """);
+        var frozen = importer.Import(workflow, CampaignId.New(), CancellationToken.None);
+        OutputPlan plan = importer.Outputs!.Plan(_options with { Sites = [site], CanUpload = true });
+
+        Assert.Equal(
+            [$"activity://tool_a/f.txt {folder}/f.txt", $"activity://stage_out_tool_b/d/g {folder}/d/g"],
+            OutputUploads.AddTo(frozen, plan).Graph.Activities.Where(one => one.Outputs is [DataRef.Uri])
+                .Select(one => $"{one.Inputs[0].Ref} {one.Outputs[0]}"));
+        Assert.Empty(plan.PlacesOf("tool_a", "f.txt"));
+    }
+
     private OutputPlan Plan(string jobs, string properties = "")
     {
         _folder.Write("pegasus.properties", properties);

@@ -128,19 +128,34 @@ public sealed class PegasusPlanningTests : IDisposable
     {
         _folder.Write("old", "old");
         _folder.Write("good", "good");
-        const string Copies = "{pfn: 'gsiftp://host/in'}, {pfn: gone}, {pfn: old}";
+        const string Copies = "{pfn: 'ftp://host/in'}, {pfn: gone}, {pfn: old}";
         string entry = $"lfn: in, checksum: {{sha256: {Digest.Of("good"u8)}}}";
         _folder.Write(
             "replicas.yml", $"replicas: [{{{entry}, pfns: [{Copies}, {{pfn: 'file://{_folder.PathOf("good")}'}}]}}]");
 
         Assert.Equal(Digest.Of("good"u8), Assert.Single(_folder.Import(ReadsIn).Files).Digest);
-        _folder.AssertWarnings("replicas.yml:1: another copy is used because agents cannot fetch 'gsiftp://host/in'");
+        _folder.AssertWarnings("replicas.yml:1: another copy is used because agents cannot fetch 'ftp://host/in'");
 
         _folder.Write("replicas.yml", $"replicas: [{{{entry}, pfns: [{Copies}]}}]");
         _folder.AssertErrors(
             ReadsIn,
-            "replicas.yml:1: the input 'in' is not available: agents cannot fetch 'gsiftp://host/in', and 'gone' "
+            "replicas.yml:1: the input 'in' is not available: agents cannot fetch 'ftp://host/in', and 'gone' "
                 + "does not exist, and 'old' has the checksum");
+    }
+
+    [Fact]
+    public void A_copy_that_needs_a_command_is_tried_after_the_others()
+    {
+        _folder.Write(
+            "replicas.yml",
+            "replicas: [{lfn: in, pfns: [{pfn: 'root://a//in'}, {pfn: 'https://b/in'}, {pfn: 'osdf:///c/in'}]}]");
+
+        ActivityInput input =
+            CampaignCodec.Decode(CampaignCodec.Encode(_folder.Import(ReadsIn))).Activities[0].Inputs[0];
+
+        Assert.Equal(
+            ["https://b/in", "url:root://a/in", "url:osdf:///c/in"],
+            input.Mirrors.Prepend(input.Ref).Select(one => $"{one}"));
     }
 
     [Fact]
