@@ -56,6 +56,12 @@ public sealed record ActivitySpec
     /// <summary>How long it may run; null for no limit.</summary>
     public TimeSpan? TimeLimit { get; init; }
 
+    /// <summary>Which of its memory request and its time limit are only the ceiling of an automatic one.</summary>
+    internal AutomaticLimits Automatic { get; init; }
+
+    /// <summary>With automatic limits, the size of the user's files that it reads in place; otherwise 0.</summary>
+    internal long InPlaceBytes { get; init; }
+
     /// <summary>
     /// How long an attempt is awaited when its host becomes unreachable, at most 30 days. Zero moves it at once. The
     /// default, null, grows with the work that would be lost.

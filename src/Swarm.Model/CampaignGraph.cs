@@ -13,6 +13,7 @@ public sealed class CampaignGraph
     private readonly ForkingList<int> _kinds;
     private readonly ForkingMap<(string Plugin, string? Step, string Program), int> _kindNumbers;
     private readonly ForkingMap<string, bool> _readBundled;
+    private long[]? _bytesBefore;
 
     // Only the changed activities are examined. What is known of the others comes from the graph before.
     private CampaignGraph(
@@ -204,6 +205,30 @@ public sealed class CampaignGraph
         return exact < Files.Count && Files[exact].Path == path
             ? [Files[exact]]
             : Files.Skip(LowerBound(path + "/")).TakeWhile(file => RefPath.IsWithin(file.Path, path));
+    }
+
+    /// <summary>Their size. It uses running totals, because many activities may read one large folder.</summary>
+    internal long BytesAt(string path)
+    {
+        int exact = LowerBound(path);
+        if (exact < Files.Count && Files[exact].Path == path)
+        {
+            return Files[exact].SizeBytes;
+        }
+
+        if (_bytesBefore is null)
+        {
+            long[] sums = new long[Files.Count + 1];
+            for (int i = 0; i < Files.Count; i++)
+            {
+                sums[i + 1] = unchecked(sums[i] + Files[i].SizeBytes);
+            }
+
+            _bytesBefore = sums;
+        }
+
+        // '0' follows '/'.
+        return Math.Max(0, unchecked(_bytesBefore[LowerBound(path + "0")] - _bytesBefore[LowerBound(path + "/")]));
     }
 
     private CampaignGraph Grow(

@@ -36,6 +36,11 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         CheckWait(activity.WaitLimit, "limit on waiting");
         CheckCheckpoint();
         CheckSingleStart();
+        if (RequestSizer.FindObstacle(activity) is var (what, remedy))
+        {
+            Add($"it is sized automatically, but {what}", remedy);
+        }
+
         if (activity.Pause is { LengthMicros: < 0 })
         {
             Add("its delay is negative", "use zero or more");

@@ -31,6 +31,12 @@ public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, lo
     /// </summary>
     public string Environment { get; init => field = Shorten(value); } = "";
 
+    /// <summary>The size of its inputs, if some are from outside the campaign; otherwise 0.</summary>
+    internal long InputBytes { get; init; }
+
+    /// <summary>The automatic limits that its program was started with.</summary>
+    internal RunLimits Granted { get; init; }
+
     /// <summary>The worker that ran the attempt, which the first line of the environment names; null if none.</summary>
     internal string? Worker => Environment.StartsWith(WorkerLabel, StringComparison.Ordinal)
         ? Environment[WorkerLabel.Length..].Split('\n')[0] : null;
