@@ -46,6 +46,8 @@ internal static class ActivityWriter
                 : null,
             NeedsApproval = activity.NeedsApproval,
             StartsOnce = activity.StartsOnce,
+            Automatic = (int)activity.Automatic,
+            InPlaceBytes = activity.InPlaceBytes,
             Pause = activity.Pause is var (length, until) ? new() { LengthMicros = length, UntilMicros = until } : null,
             StaysAtSite = activity.StaysAtSite,
             Provided = activity.Provided is { } files

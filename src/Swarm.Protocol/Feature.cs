@@ -137,6 +137,12 @@ internal sealed record Feature(string Name, string Description)
     internal static Feature RaisedWalltimes { get; } = OfActivityOrBody(
         "raised-walltimes", "retries that raise a walltime without a time limit", BatchSystems.RaisesOnlyWalltime);
 
+    /// <summary>It needs protocol 24, because an older agent would give every attempt the declared limits.</summary>
+    internal static Feature AutomaticLimits { get; } = OfActivityOrBody(
+        "automatic-limits",
+        "automatic memory and time limits",
+        activity => activity.Automatic != Model.AutomaticLimits.None || activity.InPlaceBytes != 0);
+
     /// <summary>The features of an activity that need protocol 24.</summary>
     internal static IReadOnlyList<Feature> StartControls { get; } =
     [
@@ -241,6 +247,7 @@ internal sealed record Feature(string Name, string Description)
         .. StartControls,
         FailureLimits,
         RaisedWalltimes,
+        AutomaticLimits,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

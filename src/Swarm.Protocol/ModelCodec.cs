@@ -45,6 +45,9 @@ public static class ModelCodec
         Reused = figures.IsReused,
         RerunReason = figures.RerunReason,
         Environment = figures.Environment,
+        InputBytes = figures.InputBytes,
+        GrantedMemoryBytes = figures.Granted.MemoryBytes,
+        GrantedMicros = figures.Granted.Micros,
     };
 
     /// <summary>Encodes resource usage; null if nothing was measured.</summary>
@@ -82,6 +85,10 @@ public static class ModelCodec
                 IsReused = wire.Reused,
                 RerunReason = wire.RerunReason,
                 Environment = wire.Environment,
+
+                // Older agents accept an entry whatever these are.
+                InputBytes = Math.Max(0, wire.InputBytes),
+                Granted = new(Math.Max(0, wire.GrantedMemoryBytes), Math.Max(0, wire.GrantedMicros)),
             }
             : throw new FormatException("a run's figures are negative");
     }

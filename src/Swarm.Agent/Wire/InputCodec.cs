@@ -53,6 +53,7 @@ internal static class InputCodec
                 Facts = FactsCodec.EncodeStored(run.Report.Facts, run.Report.Note),
                 Used = run.Report.Used is { } used ? ModelCodec.Encode(used) ?? new() : null,
                 Checkpoint = ResumeCodec.Write(run.Report.Checkpoint),
+                InputBytes = run.Report.InputBytes,
             },
         },
         InputCase.RunEnded run => new V1.RecordedStep
@@ -101,6 +102,7 @@ internal static class InputCodec
             Facts = FactsCodec.OfNote(wire.Advanced.Facts, wire.Advanced.Note),
             Used = RunEntryCodec.ReadUsed(wire.Advanced.Used),
             Checkpoint = ResumeCodec.Read(wire.Advanced.Checkpoint),
+            InputBytes = wire.Advanced.InputBytes,
         }),
         Kind.Ended => new InputCase.RunEnded(new RunResult(
             ReadActivity(wire.Ended.Activity),

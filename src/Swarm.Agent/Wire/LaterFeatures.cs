@@ -15,6 +15,7 @@ internal static class LaterFeatures
         (Feature.WorkerGroups, ProtocolVersion.WorkerGroups),
         .. Feature.StartControls.Select(feature => (feature, ProtocolVersion.StartControls)),
         (Feature.RaisedWalltimes, ProtocolVersion.RaisedWalltimes),
+        (Feature.AutomaticLimits, ProtocolVersion.InputSizes),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

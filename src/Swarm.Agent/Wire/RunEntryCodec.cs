@@ -107,6 +107,11 @@ internal static class RunEntryCodec
             {
                 wire.Used[i] = ModelCodec.Encode(used) ?? new();
             }
+
+            if (runs[i].InputBytes > 0)
+            {
+                wire.InputBytes[i] = runs[i].InputBytes;
+            }
         }
 
         return wire;
@@ -133,6 +138,7 @@ internal static class RunEntryCodec
                 {
                     Facts = FactsCodec.OfNote(wire.Facts.GetValueOrDefault(i), note),
                     Used = ReadUsed(wire.Used.GetValueOrDefault(i)),
+                    InputBytes = Math.Max(0, wire.InputBytes.GetValueOrDefault(i)),
                     Checkpoint = ResumeCodec.Read(wire.Checkpoints.GetValueOrDefault(i)),
                 }
                 : throw new FormatException($"a run does not report {state}");
