@@ -10,6 +10,9 @@ public static class ChangeSnapshot
     // Marks figures with an environment. Those without one have the form that they had before protocol 12.
     private const int WithEnvironment = 2;
 
+    // Marks figures with an environment, which may be empty, and automatic limits.
+    private const int WithLimits = 3;
+
     /// <summary>Encodes all changes of a campaign, from its first.</summary>
     public static ReadOnlyMemory<byte> Save(IReadOnlyList<CampaignChange> changes)
     {
@@ -19,15 +22,20 @@ public static class ChangeSnapshot
         {
             to.Add(change.BrokerMicros - micros).Add(change.Activity - activity).Add((int)change.State)
                 .Add(change.Attempt.Number).Add(change.Agent ?? default).Add((int)change.Code).Add(change.Message)
-                .Add(change.Figures is null ? 0 : change.Figures.Environment.Length == 0 ? 1 : WithEnvironment);
+                .Add(FormOf(change.Figures));
             if (change.Figures is { Usage: var usage } figures)
             {
                 to.Add(figures.StagedBytes).Add(figures.StagingMicros).Add(figures.RunMicros).Add(figures.KeepMicros)
                     .Add(usage.CpuMicros).Add(usage.PeakMemoryBytes).Add(usage.ReadBytes).Add(usage.WrittenBytes)
                     .Add(figures.IsReused).Add(figures.RerunReason);
-                if (figures.Environment.Length > 0)
+                if (FormOf(figures) >= WithEnvironment)
                 {
                     to.Add(figures.Environment);
+                }
+
+                if (FormOf(figures) == WithLimits)
+                {
+                    to.Add(figures.Granted.MemoryBytes).Add(figures.Granted.Micros);
                 }
             }
 
@@ -56,7 +64,7 @@ public static class ChangeSnapshot
             from.Agent() is { Text.Length: > 0 } agent ? agent : null,
             (ErrorCode)from.Int32(),
             from.Text(),
-            from.UpTo(WithEnvironment) is > 0 and var form ? FiguresFrom(from, form) : null));
+            from.UpTo(WithLimits) is > 0 and var form ? FiguresFrom(from, form) : null));
         Dictionary<int, StatusFacts> typed = [];
         if (!from.IsAtEnd)
         {
@@ -72,6 +80,14 @@ public static class ChangeSnapshot
         return changes;
     }
 
+    private static int FormOf(RunFigures? figures) => figures switch
+    {
+        null => 0,
+        _ when figures.Granted != default => WithLimits,
+        { Environment.Length: > 0 } => WithEnvironment,
+        _ => 1,
+    };
+
     private static RunFigures FiguresFrom(SnapshotReader from, int form) =>
         new(from.Int64(), from.Int64(), from.Int64(), from.Int64())
         {
@@ -79,6 +95,7 @@ public static class ChangeSnapshot
                 && usage != ProgramUsage.None ? usage : ProgramUsage.None,
             IsReused = from.Flag(),
             RerunReason = from.Text(),
-            Environment = form == WithEnvironment ? from.Text() : "",
+            Environment = form >= WithEnvironment ? from.Text() : "",
+            Granted = form == WithLimits ? new(from.Int64(), from.Int64()) : default,
         };
 }

@@ -24,6 +24,9 @@ public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, Ac
     /// <summary>What the attempt had used when it stopped, if it was canceled; otherwise null.</summary>
     public RunFigures? Used { get; init; }
 
+    /// <summary>The size of its inputs once they are staged, if some are from outside the campaign; else 0.</summary>
+    public long InputBytes { get; init; }
+
     /// <summary>Asks the log for the only start of an activity.</summary>
     public static RunReport AskingToStart(ActivityId activity, Attempt attempt) =>
         new(activity, attempt, ActivityState.Assigned, StatusNote.Of("starting for the only time", WaitKind.Start));

@@ -191,6 +191,9 @@ public static class ProtocolVersion
     /// <summary>An agent can give back an attempt that it has not started, which counts as no requeue.</summary>
     public const int GivenBackRuns = 24;
 
+    /// <summary>Estimates use the sizes of inputs and the runs that were killed, and limits can be automatic.</summary>
+    public const int InputSizes = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }

@@ -98,6 +98,9 @@ public sealed class CampaignQueries
         : _campaign.Program?.FirstValues.GetValueOrDefault(index) is var (first, value) && first == attempt
             ? value : null;
 
+    /// <summary>The size of an activity's inputs; 0 until it is known.</summary>
+    public long InputBytes(int index) => _campaign.Sizes.InputBytesOf(index);
+
     /// <summary>The size of an activity's outputs; 0 unless it is completed.</summary>
     public long OutputBytes(int index) => _campaign.Activities[index].Outputs?.TotalBytes ?? 0;
 

@@ -150,7 +150,7 @@ public sealed partial class CoreQueries
         if (small.Length > 0)
         {
             yield return StatusNote.Of(
-                $"activities of its kind used up to {_state.LearnedOf(campaign, index)!.HighMemoryBytes >> 20} "
+                $"activities of its kind used up to {_state.LikelyPeakOf(campaign, index) >> 20} "
                 + $"MiB, more than {string.Join(", ", small.Select(member => member.Agent))} can offer; "
                 + $"a memory request in {(PegasusTerms.ApplyTo(campaign.Graph) ? "pegasus.memory" : ".Needs")} "
                 + "overrides this");

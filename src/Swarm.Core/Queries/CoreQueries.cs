@@ -207,9 +207,7 @@ public sealed partial class CoreQueries
     /// <summary>What the owner's runs show of one of a campaign's named kinds; null if it has not run.</summary>
     public KindSnapshot? Predict(CampaignQueries campaign, int kind) =>
         _state.Kinds.OfKind(campaign.Owner.Name, campaign.Graph, kind) is { } runs
-            ? new KindSnapshot(
-                runs.Micros.Count, runs.Micros.Median, runs.Micros.High, runs.MedianMemoryBytes, runs.HighMemoryBytes)
-            : null;
+            ? new KindSnapshot(runs.Time, runs.Memory) : null;
 
     /// <summary>The sequence number of the last snapshot; 0 if there is none.</summary>
     public ulong LastSnapshot => _state.Snapshots.Last;
@@ -250,7 +248,7 @@ public sealed partial class CoreQueries
         int bucket = RendezvousHash.Bucket(id, _state.View);
         long brokerMicros = EstimateBrokerMicros(now);
         long? planned = campaign is null && spec.ExpectedTime is null && Protocol >= ProtocolVersion.CampaignControls
-            ? _state.Kinds.Of(owner.Name, graph, index)?.Micros.Median : null;
+            ? _state.Kinds.Of(owner.Name, graph, index)?.Time?.ExpectedAt(0) : null;
         List<CandidateSnapshot> candidates = [];
         foreach (Member member in _state.View.Members)
         {

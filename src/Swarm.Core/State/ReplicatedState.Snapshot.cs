@@ -46,7 +46,7 @@ internal sealed partial class ReplicatedState
         Ledger.Load(from, image, View);
         ProposerShares.Load(from);
         History.Load(from);
-        Kinds.Load(from);
+        Kinds.Load(from, hasSizes: Views.Protocol >= ProtocolVersion.InputSizes);
         Performance.Load(from);
         Backoff.Load(from);
         Triggers.Load(from);
@@ -112,7 +112,7 @@ internal sealed partial class ReplicatedState
         Ledger.Save(to, Views.Protocol);
         ProposerShares.Save(to);
         History.Save(to);
-        Kinds.Save(to);
+        Kinds.Save(to, hasSizes: Views.Protocol >= ProtocolVersion.InputSizes);
         Performance.Save(to);
         Backoff.Save(to);
         Triggers.Save(to);

@@ -36,11 +36,13 @@ internal sealed partial class ReplicatedState
             Policy,
             agent => Views.Roster.Find(agent)?.Capabilities,
             agent => Views.Bans.GetEvictionReason(agent) is not null,
-            () => Sites!);
+            () => Sites!,
+            (campaign, index) => LearnedOf(campaign, index) is { } runs ? (runs.Memory, runs.Time) : default);
         History = new RunHistory(
             settings.UnknownRunMicros,
             settings.UnknownOutputBytes,
-            (graph, index) => Ledger.Find(graph.Id) is { } campaign ? LearnedOf(campaign, index)?.Micros.Median : null);
+            (graph, index) => Ledger.Find(graph.Id) is { } campaign
+                ? (LearnedOf(campaign, index), campaign.Sizes.InputBytesOf(index)) : default);
         Performance = new AgentPerformanceTracker(settings, History);
         Triggers = new TriggerTable(Ledger);
         Sites = new SiteTable(Ledger);
@@ -155,12 +157,17 @@ internal sealed partial class ReplicatedState
     /// another member has that much. A declared request is the activity's limit, so it takes precedence.
     /// </summary>
     internal bool IsLeftToLarger(CampaignRecord campaign, int index, Capabilities own, long brokerMicros) =>
-        Kinds.MaxMemoryBytes > own.Resources.MemoryBytes
+        (Kinds.MaxMemoryBytes > own.Resources.MemoryBytes
+            || (campaign.Sizes.InputBytesOf(index) > 0 && LearnedOf(campaign, index) is { DoesMemoryGrow: true }))
         && campaign.Spec(index).Resources.MemoryBytes == 0
         && !own.Submits(campaign.Spec(index))
-        && LearnedOf(campaign, index)?.HighMemoryBytes is { } needed && needed > own.Resources.MemoryBytes
+        && LikelyPeakOf(campaign, index) is var needed && needed > own.Resources.MemoryBytes
         && own.Workers?.Shapes.Any(shape => shape.Resources.MemoryBytes >= needed) != true
         && Ledger.HasTakerWith(needed, campaign, index, brokerMicros);
+
+    /// <summary>The most memory that earlier runs suggest for an activity; 0 if none was measured.</summary>
+    internal long LikelyPeakOf(CampaignRecord campaign, int index) =>
+        LearnedOf(campaign, index)?.Memory?.At(campaign.Sizes.InputBytesOf(index)).Seen ?? 0;
 
     /// <summary>
     /// The runs that guide an activity's placement. There are none while older agents may be members, because a
@@ -299,8 +306,14 @@ internal sealed partial class ReplicatedState
             {
                 long micros = Performance.OnSucceeded(run, View.Find(run.Agent), BrokerMicros);
                 History.Add(run.Graph, run.Index, micros, run.OutputBytes);
-                Kinds.Add(run.Owner, run.Graph, run.Index, micros, run.PeakMemoryBytes);
+                Kinds.Add(run.Owner, run.Graph, run.Index, micros, run.PeakMemoryBytes, run.InputBytes);
             }
+        }
+
+        foreach ((CampaignRecord campaign, int index, long micros, long memoryBytes) in result.Killed)
+        {
+            long inputBytes = campaign.Sizes.InputBytesOf(index);
+            Kinds.Add(campaign.Owner.Name, campaign.Graph, index, micros, memoryBytes, inputBytes, isKilled: true);
         }
 
         foreach ((ActivityId activity, _, MemberKey holder, _) in result.Closed)

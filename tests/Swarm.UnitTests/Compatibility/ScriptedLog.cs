@@ -115,6 +115,11 @@ internal sealed class ScriptedLog
             script.AddKeptRun();
         }
 
+        if (protocol >= ProtocolVersion.InputSizes)
+        {
+            script.AddSizes();
+        }
+
         script.AddMembership();
         if (protocol >= ProtocolVersion.Takeover)
         {
@@ -492,6 +497,24 @@ internal sealed class ScriptedLog
             Outage = Outage.BusyServer with { Name = "https://archive" },
         });
         Assert.True(_log.State.Ledger.Outages.Find(new ActivityId(graph.Id, 0))?.IsHeld);
+        TakeSnapshot();
+    }
+
+    private void AddSizes()
+    {
+        ActivitySpec sized = Step("sized") with
+        {
+            Inputs = [ActivityInput.Of(DataRef.Parse("https://archive/reads"))],
+            Resources = new Resources(1000, 1 << 30),
+            TimeLimit = TimeSpan.FromHours(1),
+            Automatic = AutomaticLimits.Both,
+        };
+        RunFigures figures = Figures(5) with { InputBytes = 61, Granted = new(62, 63) };
+        _log.Run(Submit("measured", null, [sized]).Graph, 0, _b, new ActivityOutcome.Succeeded(Files(3), figures));
+        CampaignRecord next = Submit("automatic", null, [sized]);
+        _log.Run(next.Graph, 0, _b, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", figures));
+        _log.Run(next.Graph, 0, _b, new ActivityOutcome.Failed(ErrorCode.TimedOut, "stopped", figures));
+        Assert.True(next.Sizes.FloorOf(0) is { MemoryBytes: > 0, Micros: > 0 });
         TakeSnapshot();
     }
 

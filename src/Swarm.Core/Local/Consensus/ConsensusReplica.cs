@@ -297,7 +297,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
     // A later attempt may need more than the proposed one did. The state machine ignores the stale assignment anyway.
     private static ActivitySpec SpecOf(CampaignRecord campaign, BatchItem item) =>
         campaign.Activities[item.Activity.Index].Attempt == item.Attempt
-            ? campaign.Spec(item.Activity.Index) : campaign.Graph.Activities[item.Activity.Index];
+            ? campaign.Spec(item.Activity.Index) : SizeTable.LeastOf(campaign.Graph.Activities[item.Activity.Index]);
 
     private void RecordProgress(Round round, Instant now, Outbox outbox)
     {

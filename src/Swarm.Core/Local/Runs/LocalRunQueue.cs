@@ -211,6 +211,8 @@ internal sealed partial class LocalRunQueue(
         {
             MayLogValue = state.Views.Protocol >= ProtocolVersion.LoggedValues && campaign.HasRoomForValues,
             Resumed = state.Ledger.Finder.FindElements(campaign, activity.Index),
+            Sizer = state.Ledger.JobSizerOf(campaign, activity.Index),
+            KnownInputBytes = campaign.Sizes.InputBytesOf(activity.Index),
         };
         Run run = _runs[activity] = new Run(order, expected)
         {
@@ -343,6 +345,7 @@ internal sealed partial class LocalRunQueue(
             run.State = report.State;
             run.Note = new StatusNote(report.Note, report.Facts);
             run.Checkpoint = report.Checkpoint ?? run.Checkpoint;
+            run.InputBytes = report.InputBytes > 0 ? report.InputBytes : run.InputBytes;
         }
     }
 
@@ -506,6 +509,7 @@ internal sealed partial class LocalRunQueue(
                 due.Add(new RunReport(run.Order.Activity, run.Order.Attempt, shown, run.Note)
                 {
                     Checkpoint = run.Checkpoint,
+                    InputBytes = run.InputBytes,
                 }.For(state.Views.Protocol));
             }
         }
@@ -635,6 +639,9 @@ internal sealed partial class LocalRunQueue(
         internal SavedCheckpoint? Checkpoint { get; set; }
 
         internal SavedCheckpoint? ReportedCheckpoint { get; set; }
+
+        /// <inheritdoc cref="RunReport.InputBytes"/>
+        internal long InputBytes { get; set; }
 
         /// <summary>
         /// The expected remaining run time. It is at least a quarter of the elapsed time, so that the scheduler does

@@ -4,7 +4,7 @@ namespace Swarm.Core.State.History;
 /// The run time and peak memory of each owner's kinds of activity, across campaigns. Campaigns of the same name are
 /// preferred, because unrelated campaigns may give different work the same name.
 /// </summary>
-/// <remarks>It is derived from the log, and it influences only bids: no entry's validity depends on it.</remarks>
+/// <remarks>It is derived from the log, and it influences bids and automatic limits.</remarks>
 internal sealed partial class KindHistory
 {
     /// <summary>The most tables. The one that went longest without a run is dropped.</summary>
@@ -17,11 +17,13 @@ internal sealed partial class KindHistory
     private (CampaignGraph Graph, int Kind, KindSamples SameName, KindSamples AnyName)? _added;
     private (CampaignGraph Graph, int Kind, string Owner, KindSamples? Samples)? _found;
 
-    /// <summary>The largest peak memory of any run, which no kind's need exceeds.</summary>
+    /// <summary>The largest peak memory of any run.</summary>
     internal long MaxMemoryBytes { get; private set; }
 
-    /// <summary>Records a successful run, with its run time normalized to speed 1.</summary>
-    internal void Add(string owner, CampaignGraph graph, int index, long micros, long peakMemoryBytes)
+    /// <summary>Records a run, with its run time normalized to speed 1.</summary>
+    internal void Add(
+        string owner, CampaignGraph graph, int index, long micros, long peakMemoryBytes, long inputBytes = 0,
+        bool isKilled = false)
     {
         int kind = ActivityKinds.Of(graph).IndexOf(index);
         if (_added is not { } last || last.Graph != graph || last.Kind != kind)
@@ -31,8 +33,8 @@ internal sealed partial class KindHistory
             _found = null;
         }
 
-        last.SameName.Add(micros, peakMemoryBytes);
-        last.AnyName.Add(micros, peakMemoryBytes);
+        last.SameName.Add(inputBytes, micros, peakMemoryBytes, isKilled);
+        last.AnyName.Add(inputBytes, micros, peakMemoryBytes, isKilled);
         MaxMemoryBytes = Math.Max(MaxMemoryBytes, peakMemoryBytes);
     }
 

@@ -13,12 +13,6 @@ internal sealed partial class MovingMedian(int capacity)
     /// <summary>The median; 0 if there are no values.</summary>
     internal long Median => Count == 0 ? 0 : _values[capacity + ((Count - 1) / 2)];
 
-    /// <summary>
-    /// The smallest value that the next one stays below with a probability of 95%, or the maximum if there are too few
-    /// for that; 0 if there are none.
-    /// </summary>
-    internal long High => Count == 0 ? 0 : _values[capacity + Math.Min(Count, ((95 * (Count + 1)) + 99) / 100) - 1];
-
     /// <summary>Adds a value, evicting the oldest if the window is full.</summary>
     internal void Add(long value)
     {

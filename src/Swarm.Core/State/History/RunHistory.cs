@@ -8,11 +8,11 @@ namespace Swarm.Core.State.History;
 /// </summary>
 /// <param name="unknownMicros">The run time of an activity of which nothing is known.</param>
 /// <param name="unknownBytes">Its output size.</param>
-/// <param name="learnedMicros">
-/// The run time of like-named activities, also of earlier campaigns; null if unknown.
+/// <param name="learned">
+/// The runs of like-named activities, also of earlier campaigns, and the size of an activity's inputs.
 /// </param>
 internal sealed partial class RunHistory(
-    long unknownMicros, long unknownBytes, Func<CampaignGraph, int, long?>? learnedMicros = null)
+    long unknownMicros, long unknownBytes, Func<CampaignGraph, int, (KindSamples? Runs, long Bytes)>? learned = null)
 {
     private const int MaxKinds = 100_000;
     private const int Weight = 8;
@@ -51,17 +51,16 @@ internal sealed partial class RunHistory(
 
     /// <summary>
     /// An activity's expected run time at a speed, in microseconds: its declared time corrected by the observed ratio
-    /// for its kind, or else the mean for its kind, or else what like-named activities took if that may be used.
+    /// for its kind, or else what like-named activities took if that may be used, or else the mean for its kind.
     /// </summary>
     internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille, bool usesNames = true)
     {
-        usesNames &= !_kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics);
+        bool hasRun = _kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics);
+        bool isUndeclared = graph.Activities[index].ExpectedTime is null;
         long atSpeedOne = DeclaredMicros(graph, index) is { } declared
-                ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
-            : statistics != default ? statistics.Micros
-            : graph.Activities[index].ExpectedTime is null
-                ? (usesNames ? learnedMicros?.Invoke(graph, index) : null) ?? unknownMicros
-            : 0;
+            ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
+            : (usesNames && isUndeclared ? LearnedMicros(graph, index, hasRun) : null)
+                ?? (statistics == default && isUndeclared ? unknownMicros : statistics.Micros);
         return atSpeedOne * 1000 / Math.Max(1, speedPermille);
     }
 
@@ -88,6 +87,12 @@ internal sealed partial class RunHistory(
         _kinds.RemoveWhere((kind, _) => !isInMemory(kind.Campaign));
         _outputBytes.RemoveWhere((campaign, _) => !isInMemory(campaign));
     }
+
+    // The campaign's own mean follows a changed program sooner, so it is preferred unless the input's size matters.
+    private long? LearnedMicros(CampaignGraph graph, int index, bool hasRun) =>
+        (!hasRun || graph.Activities[index].Inputs.Count > 0) && learned?.Invoke(graph, index) is ({ } runs, long bytes)
+        && (!hasRun ? runs.Time : bytes > 0 ? runs.GrowingTime : null) is { } time
+            ? Math.Min(MaxMicros, time.ExpectedAt(bytes)) : null;
 
     private static (CampaignId Campaign, int Kind) KindOf(CampaignGraph graph, int index) =>
         (graph.Id, graph.Kind(index));

@@ -39,6 +39,9 @@ internal sealed class ApplyResult
     /// <summary>The runs that ended.</summary>
     internal List<EndedRun> Ended { get; } = [];
 
+    /// <summary>The runs that exceeded their memory or their time.</summary>
+    internal List<KilledRun> Killed { get; } = [];
+
     /// <summary>The campaign that was accepted, or null.</summary>
     internal CampaignRecord? Accepted { get; set; }
 
@@ -185,6 +188,7 @@ internal sealed class ApplyResult
         Usage.Clear();
         Restored.Clear();
         Ended.Clear();
+        Killed.Clear();
         Grown.Clear();
         Decided = null;
         Accepted = null;

@@ -30,7 +30,7 @@ internal sealed partial class CampaignLedger
             && Find(report.Activity.Campaign) is { } campaign && IsIndex(campaign, report.Activity.Index)
             && Archive.Catalog.Find(campaign.Graph.Id)?.LastChange != campaign.LastChange)
         {
-            used = used with { IsReused = false, RerunReason = "" };
+            used = ForChange(campaign, report.Activity.Index, used) with { IsReused = false, RerunReason = "" };
             applied.Usage.Add(new AgentEvent.UsageReported(report.Activity, report.Attempt, author.Agent, used));
         }
     }

@@ -22,6 +22,7 @@ internal sealed partial class CampaignLedger
     private readonly Func<AgentId, Capabilities?> _capabilitiesOf;
     private readonly Func<AgentId, bool> _isEvicted;
     private readonly Func<ILinkedSites> _sites;
+    private readonly Func<CampaignRecord, int, (SizeModel? Memory, SizeModel? Time)> _modelsOf;
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
@@ -39,9 +40,11 @@ internal sealed partial class CampaignLedger
         ISchedulingPolicy policy,
         Func<AgentId, Capabilities?> capabilitiesOf,
         Func<AgentId, bool> isEvicted,
-        Func<ILinkedSites> sites)
+        Func<ILinkedSites> sites,
+        Func<CampaignRecord, int, (SizeModel? Memory, SizeModel? Time)> modelsOf)
     {
         _sites = sites;
+        _modelsOf = modelsOf;
         _limits = limits;
         _capabilitiesOf = capabilitiesOf;
         _isEvicted = isEvicted;
@@ -438,6 +441,7 @@ internal sealed partial class CampaignLedger
         RenewLease(campaign, index, report);
         SetNote(campaign, index, new StatusNote(report.Note, report.Facts));
         Save(campaign, index, report.Checkpoint);
+        SetMeasuredSize(campaign, index, report.InputBytes);
         bool forward = report.State is ActivityState.StagingIn or ActivityState.Running && report.State > record.State;
         if (forward)
         {
@@ -491,6 +495,7 @@ internal sealed partial class CampaignLedger
         {
             case ActivityOutcome.Succeeded succeeded:
                 _losses.Forget(campaign, index);
+                SetMeasuredSize(campaign, index, succeeded.Figures.InputBytes);
                 Provenance? seen = result.Provenance is { IsAtHome: true } claimed && !author.Agent.IsSite
                     ? claimed with { IsAtHome = false } : result.Provenance;
                 campaign.Reuse.Produce(index, seen, campaign.HasControls && succeeded.Figures.IsReused);
@@ -499,6 +504,7 @@ internal sealed partial class CampaignLedger
                 Complete(campaign, index, succeeded with { Outputs = outputs }, applied);
                 break;
             case ActivityOutcome.Failed failed:
+                SetMeasuredSize(campaign, index, failed.Figures.InputBytes);
                 Fail(campaign, index, failed, applied);
                 break;
             case ActivityOutcome.Released { Facts.Cause: StatusCause.GivenBack } when MayGiveBack(campaign, index):
@@ -709,15 +715,15 @@ internal sealed partial class CampaignLedger
                 campaign.Failures.AddSuccess(campaign.KindOf(index), record.Holder.Agent.Text);
             }
 
-            long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
             applied.Ended.Add(new EndedRun(
                 campaign.Graph,
                 index,
                 record.Holder.Agent,
-                long.CreateSaturating((Int128)succeeded.Figures.RunMicros * speed) / 1000,
+                AtSpeedOne(campaign, index, succeeded.Figures.RunMicros),
                 succeeded.Outputs.TotalBytes)
             {
                 Owner = campaign.Owner.Name,
+                InputBytes = campaign.Sizes.InputBytesOf(index),
                 PeakMemoryBytes = succeeded.Figures.Usage.PeakMemoryBytes,
             });
         }
@@ -754,6 +760,12 @@ internal sealed partial class CampaignLedger
     /// <summary>Handles a failed attempt, retrying it as far as its policy allows.</summary>
     private void Fail(CampaignRecord campaign, int index, ActivityOutcome.Failed failed, ApplyResult applied)
     {
+        LearnFromKill(campaign, index, failed, applied);
+        if (TryEnlarge(campaign, index, failed, applied))
+        {
+            return;
+        }
+
         ref ActivityRecord record = ref campaign.Activities[index];
         campaign.MarkFailedAt(index, record.Holder.Agent);
         applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
@@ -768,17 +780,24 @@ internal sealed partial class CampaignLedger
             record.Tries++;
             string next = campaign.HasControls
                 ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros, _protocol) : "";
-            string message = FailureMessage.AfterCause(failed.Message, next);
-            ChangeReason reason = ChangeReason.Of(failed) with { Message = message, Figures = failed.Figures };
-            RecordChange(campaign, index, ActivityState.Failed, applied, reason, isRetried: true);
-            campaign.AdvanceAttempt(index);
-            campaign.Set(index, ActivityState.Created);
-            AwaitParents(campaign, index, applied);
+            Retry(campaign, index, failed, next, applied);
         }
         else
         {
             FailPermanently(campaign, index, ChangeReason.Of(failed) with { Figures = failed.Figures }, applied);
         }
+    }
+
+    /// <summary>Records a failed attempt with a clause on the next one, and starts that.</summary>
+    private void Retry(
+        CampaignRecord campaign, int index, ActivityOutcome.Failed failed, string next, ApplyResult applied)
+    {
+        string message = FailureMessage.AfterCause(failed.Message, next);
+        ChangeReason reason = ChangeReason.Of(failed) with { Message = message, Figures = failed.Figures };
+        RecordChange(campaign, index, ActivityState.Failed, applied, reason, isRetried: true);
+        campaign.AdvanceAttempt(index);
+        campaign.Set(index, ActivityState.Created);
+        AwaitParents(campaign, index, applied);
     }
 
     /// <summary>Handles an attempt that its holder released.</summary>
@@ -1060,6 +1079,7 @@ internal sealed partial class CampaignLedger
             return;
         }
 
+        SizeReady(campaign, index);
         ref ActivityRecord record = ref campaign.Activities[index];
         record.ReadyMicros = _micros;
         record.ReadySequence = _sequence;
@@ -1210,7 +1230,7 @@ internal sealed partial class CampaignLedger
             agent,
             reason.Code,
             reason.Message,
-            figures)
+            figures is null ? null : ForChange(campaign, index, figures))
         {
             Facts = FactsOf(reason),
         });

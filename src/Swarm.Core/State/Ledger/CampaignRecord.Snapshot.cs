@@ -43,7 +43,7 @@ internal sealed partial class CampaignRecord
 
         // Each of these parts came with a later protocol, so the image ends after the last that is not empty.
         KeyValuePair<int, StatusNote>[] typed = [.. _notes.Where(one => !one.Value.Facts.IsRead)];
-        bool hasSteering = Program is not null || !Starts.IsEmpty || PauseEnds.Count > 0;
+        bool hasSteering = Program is not null || !Starts.IsEmpty || PauseEnds.Count > 0 || !Sizes.IsEmpty;
         bool hasNotes = typed.Length > 0 || hasSteering;
         if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty || hasNotes)
         {
@@ -64,6 +64,7 @@ internal sealed partial class CampaignRecord
         {
             Starts.Save(to);
             to.AddSorted(PauseEnds, (index, end) => to.Add(index).Add(end));
+            Sizes.Save(to);
         }
 
         Program?.Save(to);
@@ -112,6 +113,7 @@ internal sealed partial class CampaignRecord
         {
             Starts.Load(from, Activities.Length);
             from.Each(() => PauseEnds.Add(from.UpTo(Activities.Length - 1), from.Int64()));
+            Sizes.Load(from, Activities.Length);
         }
 
         Program = from.IsAtEnd ? null : ProgramRecord.Load(from, Activities.Length);

@@ -69,6 +69,9 @@ internal sealed partial class CampaignRecord
     /// <summary>The ends of the pauses that have begun, in broker time, by the index of their activities.</summary>
     internal SortedDictionary<int, long> PauseEnds { get; } = [];
 
+    /// <summary>The sizes of its activities' inputs.</summary>
+    internal SizeTable Sizes { get; } = new();
+
     /// <summary>The checkpoints of its activities.</summary>
     internal CheckpointTable Checkpoints { get; } = new();
 
@@ -216,7 +219,7 @@ internal sealed partial class CampaignRecord
         }
     }
 
-    /// <summary>An activity as its next attempt runs it: retries may have raised its limits.</summary>
+    /// <summary>An activity as its next attempt runs it, with automatic limits or those that retries raised.</summary>
     internal ActivitySpec Spec(int index) =>
         _raised is not null && _raised.TryGetValue(index, out ActivitySpec? raised) ? raised : Graph.Activities[index];
 

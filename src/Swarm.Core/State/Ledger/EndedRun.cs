@@ -14,6 +14,9 @@ internal readonly record struct EndedRun(
     /// <summary>The name of the campaign's owner, for a successful run.</summary>
     internal string Owner { get; init; } = "";
 
+    /// <summary>The size of a successful run's inputs; 0 if it is unknown.</summary>
+    internal long InputBytes { get; init; }
+
     /// <summary>The peak memory of a successful run; 0 if it was not measured.</summary>
     internal long PeakMemoryBytes { get; init; }
 

@@ -22,15 +22,15 @@ public sealed class KindHistoryTests
         CampaignGraph graph = Graph("study", "fit-1");
         history.Add("ann", graph, 0, long.MaxValue, 0);
         KindSamples runs = history.Of("ann", graph, 0)!;
-        Assert.Equal((1L << 43, 0), (runs.Micros.High, runs.HighMemoryBytes));
+        Assert.Equal((1L << 43, null), (runs.Time!.At(0).Seen, runs.Memory));
 
-        for (int i = 1; i <= KindSamples.Window; i++)
+        for (int i = 1; i <= SampleWindow.Capacity; i++)
         {
             history.Add("ann", graph, 0, i, i == 7 ? Gib : 100);
         }
 
-        Assert.Equal((40, 20, 39), (runs.Micros.Count, runs.Micros.Median, runs.Micros.High));
-        Assert.Equal((100, 100), (runs.MedianMemoryBytes, runs.HighMemoryBytes));
+        Assert.True(runs.Time!.At(0) is { Runs: 40, Expected: 20, Seen: 39 });
+        Assert.True(runs.Memory!.At(0) is { Expected: 100, Seen: 100 });
     }
 
     [Fact]
@@ -41,10 +41,10 @@ public sealed class KindHistoryTests
         Assert.Null(history.Of("ann", next, 0));
 
         history.Add("ann", Graph("other", "fit-1"), 0, 5, 0);
-        Assert.Equal(5, history.Of("ann", next, 0)!.Micros.Median);
+        Assert.Equal(5, history.Of("ann", next, 0)!.Time!.ExpectedAt(0));
 
         history.Add("ann", Graph("study", "fit-2"), 0, 70, 0);
-        Assert.Equal(70, history.Of("ann", next, 0)!.Micros.Median);
+        Assert.Equal(70, history.Of("ann", next, 0)!.Time!.ExpectedAt(0));
         Assert.Null(history.Of("bob", next, 0));
     }
 
@@ -63,7 +63,7 @@ public sealed class KindHistoryTests
         }
 
         Assert.Null(history.Of("ann", old, 0));
-        Assert.Equal(KindSamples.Window, history.Of("ann", busy, 0)!.Micros.Count);
+        Assert.Equal(SampleWindow.Capacity, history.Of("ann", busy, 0)!.Time!.Samples.Count);
     }
 
     [Theory]
