@@ -28,7 +28,8 @@ internal sealed class StateComparer
         "KindHistory._added", "KindHistory._found", "KindHistory._tables", "AgentPerformanceTracker._lastStart",
         "AgentPerformanceTracker.settings", "ReadySet._fresh", "ReadySet._isFreshComplete", "ReadySet._added",
         "ReadySet.Override", "ReadyQueue._order", "FairShareTable._changes",
-        "Group.Sample", "ReuseRecord.BundledDigests", "DeadlineGroup._expected",
+        "Group.Sample", "ReuseRecord.BundledDigests", "DeadlineGroup._expected", "SampleWindow._model",
+        "CampaignGraph._bytesBefore",
 
         // Only the agent that makes an append reads them, to check it.
         "CampaignGraph.Latest", "CampaignGraph.LatestFiles",
@@ -69,7 +70,7 @@ internal sealed class StateComparer
     {
         SnapshotWriter to = new();
         median.Save(to);
-        return [median.Count, median.Median, median.High, to.Written];
+        return [median.Count, median.Median, to.Written];
     }
 
     private string? Differ(object? one, object? other)

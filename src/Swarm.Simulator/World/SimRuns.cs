@@ -218,7 +218,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         {
             Content = LogsValues && order.Activity.Index % 3 == 1 ? content.ToArray() : null,
         };
+        bool isKilled = order.Spec.Resources.MemoryBytes is > 0 and long most && figures.Usage.PeakMemoryBytes > most;
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
+            : isKilled && order.Spec.Arguments is ["limits-itself"] ? ExitWith(1, figures)
+            : isKilled ? new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "it was killed", figures)
             : rng.Below(1000) < FailPermille ? ExitWith(1, figures)
             : new ActivityOutcome.Succeeded(outputs, figures)
                 .WithWarning(order.Activity.Index % 7 == 3 ? "a process was killed" : "");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
@@ -42,6 +43,8 @@ internal static class ScenarioList
         Limits("limit-across-buckets", agents: 32),
         LearnedRunTime(),
         LearnedMemory(),
+        SizedRunTime(),
+        AutomaticMemory(),
         EqualAgents(),
     ];
 
@@ -318,6 +321,49 @@ internal static class ScenarioList
         };
     }
 
+    // As above, but most runs of the kind are short. Only the size of its input shows that the last one is not.
+    private static Scenario SizedRunTime() => new(
+        "sized-run-time",
+        [Agent(1), Agent(1, speed: 2000)],
+        [
+            (0, Campaign("a", [.. Sized("fit-a", 1, 1, 2, 10).Select(one => one with { Placement = s_first })], "ann")),
+            (24, Campaign("b", [Task("busy", 8) with { Placement = Placement.Parse("agent-1") }], "bob")),
+            (25, Campaign("c", Sized("fit-c", 30), "ann")),
+        ])
+    {
+        Undeclared = spec => (MibOf(spec) * 1_000_000, 0),
+        Expects = [("a large input waits for the fast agent", runs => runs["fit-c0"].Agent == "agent-1")],
+    };
+
+    // Each step declares nearly all of the agent's memory. Two need far more than their inputs suggest.
+    private static Scenario AutomaticMemory()
+    {
+        ActivitySpec[] Sorts(string name, params int[] mibs) => Array.ConvertAll(
+            Sized(name, mibs),
+            one => one with { Resources = new Resources(1000, 900 * Mib), Automatic = AutomaticLimits.Memory });
+        return new(
+            "automatic-memory",
+            [Agent(4)],
+            [
+                (0, Campaign("a", Sorts("sort-a", 10, 40, 200, 500), "ann")),
+                (30, Campaign("b", Sorts("sort-b", 100, 100, 100, 60), "ann")),
+                (60, Campaign("c", Sorts("sort-c", 100, 100), "bob")),
+                (80, Campaign("d", [Sorts("sort-d", 20)[0] with { Arguments = ["limits-itself"] }], "ann")),
+            ])
+        {
+            Undeclared = spec =>
+                (4_000_000, MibOf(spec) * Mib * (spec.Name switch { "sort-b3" => 5, "sort-d0" => 40, _ => 1 })),
+            Expects =
+            [
+                ("the first run gets what it declares", runs => Count(runs, "sort-a", 0, 3) == 1),
+                ("the second run shares the agent", runs => Count(runs, "sort-b", 30, 33) == 3),
+                ("a killed attempt is tried again with twice as much", runs => Count(runs, "sort-b3", 37, 41) == 1),
+                ("one that fails by itself gets what it declares", runs => Count(runs, "sort-d", 83, 87) == 1),
+                ("another owner's runs do not count", runs => Count(runs, "sort-c", 60, 63) == 1),
+            ],
+        };
+    }
+
     private static Scenario EqualAgents()
     {
         ActivitySpec[] first =
@@ -345,6 +391,22 @@ internal static class ScenarioList
 
     private static ActivitySpec Undeclared(string name) => Task(name, 0) with { ExpectedTime = null };
 
+    // Each reads a bundled file that is named after its size.
+    private static ActivitySpec[] Sized(string name, params int[] mibs) =>
+    [
+        .. mibs.Select((mib, i) =>
+            Undeclared($"{name}{i}") with { Inputs = [ActivityInput.Of(new DataRef.Relative($"{mib}"))] }),
+    ];
+
+    private static long MibOf(ActivitySpec spec) =>
+        spec.Inputs is [{ Ref: DataRef.Relative file }] ? long.Parse(file.Path, CultureInfo.InvariantCulture) : 0;
+
+    private static CarriedFile[] FilesOf(ActivitySpec[] activities) =>
+    [
+        .. activities.Select(MibOf).Where(mib => mib > 0).Distinct()
+            .Select(mib => new CarriedFile($"{mib}", mib * Mib, Digest.Of(BitConverter.GetBytes(mib)), false)),
+    ];
+
     private static int Count(RunTimes runs, string prefix, double from, double until) => runs.Count(run =>
         run.Key.StartsWith(prefix, StringComparison.Ordinal) && run.Value.Start >= from && run.Value.Start < until);
 
@@ -364,7 +426,8 @@ internal static class ScenarioList
 
     private static LogEntry.CampaignSubmitted Campaign(
         string id, ActivitySpec[] activities, string owner = "", int priority = 0) => new(
-            CampaignGraph.Create(CampaignId.Parse(id), id, activities, [], new() { Priority = priority }),
+            CampaignGraph.Create(
+                CampaignId.Parse(id), id, activities, FilesOf(activities), new() { Priority = priority }),
             Digest.Of([1]))
         {
             Owner = new CampaignOwner(owner, []),
