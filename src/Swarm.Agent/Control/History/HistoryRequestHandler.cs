@@ -48,16 +48,17 @@ internal sealed class HistoryRequestHandler(
         long after = Math.Max(0, request.AfterChange);
         IReadOnlyList<CampaignChange> changes =
             watch.Slice(graph.Id, after, (int)Math.Clamp(reply.Summary.LastChange - after, 0, MaxChanges));
-        long[] outputBytes = changes.Count == 0 ? [] : await reader.QueryAsync(
+        (long, long)[] sizeBytes = changes.Count == 0 ? [] : await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, graph.Id.Text);
-                return changes.Select(change => change is { State: ActivityState.Completed, Activity: >= 0 }
-                    ? campaign.OutputBytes(change.Activity) : 0).ToArray();
+                return changes.Select(change => change.Activity < 0 ? default : (
+                    campaign.InputBytes(change.Activity),
+                    change.State == ActivityState.Completed ? campaign.OutputBytes(change.Activity) : 0)).ToArray();
             },
             cancellationToken);
         reply.Changes = TraceEncoder.Changes(
-            [.. changes.Select(change => TraceEncoder.WithoutSecrets(change, graph))], outputBytes, reply.HasMessages);
+            [.. changes.Select(change => TraceEncoder.WithoutSecrets(change, graph))], sizeBytes, reply.HasMessages);
         return reply;
     }
 

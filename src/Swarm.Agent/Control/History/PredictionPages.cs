@@ -1,5 +1,6 @@
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Core.Queries;
+using Samples = System.Collections.Generic.IReadOnlyList<(long InputBytes, long Value, bool IsLowerBound)>;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.History;
@@ -7,7 +8,7 @@ namespace Swarm.Agent.Control.History;
 /// <summary>Lists the predictions for a campaign's kinds of activity, a page at a time.</summary>
 internal static class PredictionPages
 {
-    private const int PageSize = 2000;
+    private const int PageSize = 1000;
 
     /// <summary>Reads a page. Runs on the event loop.</summary>
     internal static V1.PredictionsReply Read(CoreQueries queries, V1.PredictionsRequest request)
@@ -22,19 +23,32 @@ internal static class PredictionPages
         {
             if (queries.Predict(campaign, kind) is { } known)
             {
+                (SizeModel.Estimate time, SizeModel.Estimate memory) = (Summarize(known.Time), Summarize(known.Memory));
                 reply.Kinds.Add(new V1.KindPrediction
                 {
                     Name = kinds[kind].Name,
                     Plugin = kinds[kind].Plugin,
-                    Runs = known.Runs,
-                    MedianMicros = known.MedianMicros,
-                    HighMicros = known.HighMicros,
-                    MedianMemoryBytes = known.MedianMemoryBytes,
-                    HighMemoryBytes = known.HighMemoryBytes,
+                    Runs = time.Runs,
+                    MedianMicros = time.Expected,
+                    HighMicros = time.Seen,
+                    MedianMemoryBytes = memory.Expected,
+                    HighMemoryBytes = memory.Seen,
+                    TimeSamples = Encode(known.Time),
+                    MemorySamples = Encode(known.Memory),
                 });
             }
         }
 
         return reply;
     }
+
+    private static SizeModel.Estimate Summarize(Samples samples) =>
+        SizeModel.Of(samples.Select(one => new SizeModel.Sample(0, one.Value, one.IsLowerBound)))?.At(0) ?? default;
+
+    private static V1.SizeSamples Encode(Samples samples) => new()
+    {
+        InputBytes = { samples.Select(one => one.InputBytes) },
+        Values = { samples.Select(one => one.Value) },
+        IsLowerBound = { samples.Select(one => one.IsLowerBound) },
+    };
 }

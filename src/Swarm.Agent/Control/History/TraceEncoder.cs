@@ -20,7 +20,7 @@ internal static class TraceEncoder
         {
             ActivitySpec spec = graph.Activities[i];
             int kind = kinds.IndexOf(i);
-            bytes += 48 + (3 * graph.Parents(i).Length)
+            bytes += (spec.Automatic == AutomaticLimits.None ? 48 : 72) + (3 * graph.Parents(i).Length)
                 + (MaxUtf8BytesPerChar * (kind == known
                     ? kinds.NameOf(i).Length + spec.Name.Length + spec.Plugin.Length : spec.Name.Length));
             if (bytes > PageBytes && i > from)
@@ -37,6 +37,11 @@ internal static class TraceEncoder
             if (spec.Hook is not null)
             {
                 page.Hooks.Add(page.Names.Count);
+            }
+
+            if (RunLimits.Of(spec) is var ceiling && ceiling != default)
+            {
+                page.Ceilings.AddRange((long[])[page.Names.Count, ceiling.MemoryBytes, ceiling.Micros]);
             }
 
             page.Names.Add(spec.Name);
@@ -72,8 +77,10 @@ internal static class TraceEncoder
     }
 
     internal static V1.ChangeColumnPage Changes(
-        IReadOnlyList<CampaignChange> changes, long[] outputBytes, bool withMessages)
+        IReadOnlyList<CampaignChange> changes, (long Input, long Output)[] sizeBytes, bool withMessages)
     {
+        bool hasSizes = Array.Exists(sizeBytes, one => one.Input > 0);
+        bool hasLimits = changes.Any(change => change.Figures is { } figures && figures.Granted != default);
         V1.ChangeColumnPage page = new();
         Dictionary<AgentId, int> agents = [];
         long previous = 0;
@@ -94,7 +101,12 @@ internal static class TraceEncoder
             page.Micros.Add(change.BrokerMicros - previous);
             page.Codes.Add((int)change.Code);
             previous = change.BrokerMicros;
-            bytes += 24;
+            bytes += 34;
+            if (hasSizes)
+            {
+                page.InputBytes.Add(sizeBytes[i].Input);
+            }
+
             if (withMessages && change.Message.Length > 0)
             {
                 page.MessagePositions.Add(i);
@@ -110,9 +122,10 @@ internal static class TraceEncoder
                 [
                     figures.StagedBytes, figures.StagingMicros, figures.RunMicros, figures.KeepMicros,
                     figures.Usage.CpuMicros, figures.Usage.PeakMemoryBytes, figures.Usage.ReadBytes,
-                    figures.Usage.WrittenBytes, outputBytes[i], figures.IsReused ? 1 : 0,
+                    figures.Usage.WrittenBytes, sizeBytes[i].Output, figures.IsReused ? 1 : 0,
                 ]);
-                bytes += 100;
+                page.Granted.AddRange(hasLimits ? [figures.Granted.MemoryBytes, figures.Granted.Micros] : []);
+                bytes += 120;
                 if (figures.Worker is { } worker)
                 {
                     page.Workers[i] = worker;

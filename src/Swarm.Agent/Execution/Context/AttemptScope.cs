@@ -92,6 +92,25 @@ internal sealed class AttemptScope
 
     internal void SetReusable(SpareWorkspaces.Content content) => Reusable = content;
 
+    /// <summary>Measures its staged inputs if the log cannot know their size.</summary>
+    internal void MeasureInputs(StagedInputs inputs)
+    {
+        if (Spec.Inputs.Any(input => input.Ref is not (DataRef.Output or DataRef.Relative)))
+        {
+            Meter.SetInputBytes(inputs.Plans.Sum(files => files.Sum(file => file.SizeBytes)));
+        }
+    }
+
+    /// <summary>Fixes its automatic limits for the inputs that were measured, before its program starts.</summary>
+    internal void GrantLimits()
+    {
+        if (Spec.Automatic != AutomaticLimits.None)
+        {
+            Workspace.SetLimits(Order.SizedFor(Meter.Figures.InputBytes));
+            Meter.SetGranted(RunLimits.Of(Spec));
+        }
+    }
+
     /// <summary>Waits until the log confirms that this agent still holds it.</summary>
     internal ValueTask ConfirmHeldAsync(CancellationToken cancellationToken) =>
         Services.ConfirmHeld(Order, cancellationToken);
@@ -113,7 +132,11 @@ internal sealed class AttemptScope
     /// <summary>Reports its state and progress to the core, with its latest checkpoint.</summary>
     internal ValueTask ReportAsync(ActivityState state, StatusNote note) => Services.Mailbox.PostAsync(
         new AgentInput.RunAdvanced(
-            new RunReport(Order.Activity, Order.Attempt, state, note) { Checkpoint = Checkpointer?.Latest }),
+            new RunReport(Order.Activity, Order.Attempt, state, note)
+            {
+                Checkpoint = Checkpointer?.Latest,
+                InputBytes = Meter.Figures.InputBytes,
+            }),
         _canceled);
 
     /// <summary>Reports that it waits for data or software.</summary>

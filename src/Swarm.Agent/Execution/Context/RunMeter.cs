@@ -18,6 +18,10 @@ internal sealed class RunMeter(TimeProvider time)
 
     internal void Restore(RunFigures figures) => Figures = figures;
 
+    internal void SetInputBytes(long bytes) => Figures = Figures with { InputBytes = bytes };
+
+    internal void SetGranted(RunLimits limits) => Figures = Figures with { Granted = limits };
+
     internal void SetEnvironment(string description) => Figures = Figures with { Environment = description };
 
     internal void SetWorker(string name) => Figures = Figures.OnWorker(name);

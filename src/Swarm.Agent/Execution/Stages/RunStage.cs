@@ -23,6 +23,8 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
     /// <inheritdoc cref="IExecutor.RunAsync"/>
     internal async ValueTask<ProgramResult> RunAsync(StagedAttempt staged, CancellationToken cancellationToken)
     {
+        attempt.MeasureInputs(staged.Inputs);
+        attempt.GrantLimits();
         new ScriptFolders(staged.Inputs).Provide(cancellationToken);
         staged = staged with { PulledImage = await PullImageAsync(staged.Software, cancellationToken) };
 
@@ -78,6 +80,7 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
     private async ValueTask<ProgramResult> AdoptAsync(RunRecord record, CancellationToken cancellationToken)
     {
         StagedAttempt staged = record.Restore(attempt, attempt.Watch);
+        attempt.MeasureInputs(staged.Inputs);
         attempt.Watch.Resume();
 
         // The agent's files may have changed, and a success has nothing left to mask.

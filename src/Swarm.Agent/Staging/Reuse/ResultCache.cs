@@ -53,6 +53,9 @@ internal sealed class ResultCache
             return null;
         }
 
+        // An automatic request changes with the history, which must not make a result unusable.
+        ActivitySpec declared =
+            spec.Automatic == AutomaticLimits.None ? spec : order.Graph.Activities[order.Activity.Index];
         CallKey? call = CallKey.Of(spec);
         StringBuilder all = new("swarm reuse 1");
         void Add(string kind, IEnumerable<string> values) =>
@@ -62,7 +65,7 @@ internal sealed class ResultCache
         Add("variables", PairsOf((call is null ? spec : CallKey.RestOf(spec)).Environment));
         Add("outputs", spec.Outputs.Select(output => output.ToString()));
         Add("folders", [spec.WorkingDirectory?.ToString() ?? "", spec.OutputDirectory?.ToString() ?? ""]);
-        Add("cores", [spec.Resources.ToString()]);
+        Add("cores", [declared.Resources.ToString()]);
         Add("site", HostFingerprint.Of(spec));
 
         // Only when they are used, so that the keys of earlier releases stay valid.

@@ -39,7 +39,7 @@ internal sealed class Workspace
         Outputs = [.. spec.Outputs.Select(Place)];
     }
 
-    internal RunOrder Order { get; }
+    internal RunOrder Order { get; private set; }
 
     /// <summary>The folder that contains all files of the attempt.</summary>
     internal string Root { get; }
@@ -93,6 +93,9 @@ internal sealed class Workspace
 
     /// <summary>Whether a path from <see cref="Root"/> lies below one of the <see cref="WorkFolders"/>.</summary>
     internal static bool IsInWorkFolder(string path) => path.Split('/', 2) is [View or Out, _];
+
+    /// <summary>Replaces the activity by one that differs only in its limits.</summary>
+    internal void SetLimits(ActivitySpec sized) => Order = Order with { Adjusted = sized };
 
     /// <summary>Creates the folders, clearing any left by a previous process.</summary>
     /// <exception cref="SwarmException">
