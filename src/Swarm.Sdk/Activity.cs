@@ -309,6 +309,23 @@ public sealed partial class Activity
     }
 
     /// <summary>
+    /// Requests only the memory and time that earlier runs of this step needed for an input of this size. What
+    /// <see cref="Needs"/> and <see cref="Within"/> declare is the request of the first run, and the most that it gets.
+    /// </summary>
+    /// <remarks>
+    /// An attempt that is killed below the declared limit runs again with twice as much, without using a retry. For a
+    /// batch job, the time is its walltime. The time of an activity with a checkpoint is not sized. The activity is not
+    /// sent to a linked site.
+    /// </remarks>
+    /// <param name="memory">Whether to size the memory request, if it declares one.</param>
+    /// <param name="time">Whether to size the time limit, if it declares one.</param>
+    public Activity AutoSize(bool memory = true, bool time = true)
+    {
+        Unsent.Automatic = (memory ? AutomaticLimits.Memory : default) | (time ? AutomaticLimits.Time : default);
+        return this;
+    }
+
+    /// <summary>
     /// Sets how long a running attempt is awaited when its host becomes unreachable, up to 30 days. With zero it starts
     /// again elsewhere at once. By default the lease grows with the work that would be lost.
     /// </summary>

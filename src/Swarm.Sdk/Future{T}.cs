@@ -56,6 +56,10 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.Within"/>
     public Future<T> Within(TimeSpan limit) => Configure(activity => activity.Within(limit));
 
+    /// <inheritdoc cref="Activity.AutoSize"/>
+    public Future<T> AutoSize(bool memory = true, bool time = true) =>
+        Configure(activity => activity.AutoSize(memory, time));
+
     /// <inheritdoc cref="Activity.By"/>
     public Future<T> By(string plugin) => Configure(activity => activity.By(plugin));
 

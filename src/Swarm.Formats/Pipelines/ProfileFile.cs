@@ -19,7 +19,7 @@ internal static class ProfileFile
     private static readonly string[] s_keys =
     [
         "cores", "memory", "gpus", "time", "retries", "on", "by", "options", "env", "conda", "modules", "container",
-        "lease", "wait",
+        "lease", "wait", "autosize",
     ];
 
     /// <summary>Its entries: those with wildcards first, so that a step's own entry wins.</summary>
@@ -52,6 +52,7 @@ internal static class ProfileFile
             Memory = Memory(step),
             Gpus = Value(step, "gpus", "a whole number", CountOf),
             Time = Value(step, "time", $"a time such as {DurationParser.Forms}", DurationParser.Read),
+            Automatic = Value(step, "autosize", "true, false, memory or time", AutomaticOf),
             Lease = Value(step, "lease", $"a time such as {DurationParser.Forms}", DurationParser.Read),
             Wait = Value(step, "wait", $"a time such as {DurationParser.Forms}", DurationParser.Read),
             Retries = Value(step, "retries", "a whole number", CountOf),
@@ -69,6 +70,15 @@ internal static class ProfileFile
     private static double? CoresOf(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double cores)
         && cores is > 0 and < int.MaxValue ? cores : null;
+
+    private static AutomaticLimits? AutomaticOf(string text) => text switch
+    {
+        "true" => AutomaticLimits.Both,
+        "false" => AutomaticLimits.None,
+        "memory" => AutomaticLimits.Memory,
+        "time" => AutomaticLimits.Time,
+        _ => null,
+    };
 
     private static int? CountOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;

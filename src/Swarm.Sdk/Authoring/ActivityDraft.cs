@@ -47,6 +47,11 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal TimeSpan? TimeLimit { get; set; }
 
+    internal AutomaticLimits Automatic { get; set; }
+
+    /// <summary>Whether a profile asks for that with a wildcard, and so only where it is possible.</summary>
+    internal bool IsAutomaticOptional { get; set; }
+
     internal TimeSpan? Lease { get; set; }
 
     internal TimeSpan? WaitLimit { get; set; }

@@ -69,6 +69,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Step = _draft.Step,
         };
 
+        written = _draft.Automatic == AutomaticLimits.None ? written : written with { Automatic = Automatic(written) };
+
         // A project's files are results also if another step reads them.
         IReadOnlyList<SavedDraft> places =
             _draft is { Project: not null, IsIntermediate: false } && activity.Campaign.Parent is null
@@ -94,6 +96,16 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         return activity.Campaign.Parent is null
             ? OutputMentions.Resolve(written, activity.Campaign, AddProblem)
             : ItemMentions.Resolve(written, activity.Campaign, AddProblem);
+    }
+
+    // Those of the wanted limits that can be automatic. If none can, the model's check says why.
+    private AutomaticLimits Automatic(ActivitySpec spec)
+    {
+        AutomaticLimits possible = IfPossible(AutomaticLimits.Memory) | IfPossible(AutomaticLimits.Time);
+        return possible != AutomaticLimits.None || _draft.IsAutomaticOptional ? possible : _draft.Automatic;
+
+        AutomaticLimits IfPossible(AutomaticLimits one) =>
+            RequestSizer.FindObstacle(spec with { Automatic = one }) is null ? _draft.Automatic & one : default;
     }
 
     // "./state/" means "state". Any other fault of a path is reported by the model's check.

@@ -9,10 +9,23 @@ namespace Swarm.Sdk.Authoring;
 internal sealed class LinkedFolders
 {
     private readonly Dictionary<string, string[]> _parts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
 
     /// <summary>The paths below a file or folder that make it up; one empty path if it can be read whole.</summary>
     internal string[] PartsOf(string path) =>
         _parts.TryGetValue(path, out string[]? known) ? known : _parts[path] = [.. Split(RealPaths.Of(path), [])];
+
+    /// <summary>The size of a file or folder, with what its links lead to.</summary>
+    internal long BytesOf(string path) => _bytes.TryGetValue(path, out long known) ? known
+        : _bytes[path] = PartsOf(path).Sum(part => Measure(RealPaths.Of(Path.Join(path, part))));
+
+    private static long Measure(string real) => File.Exists(real) ? new FileInfo(real).Length
+        : !Directory.Exists(real) ? 0
+        : new FileSystemEnumerable<long>(
+            real,
+            (ref entry) => entry.IsDirectory ? 0 : entry.Length,
+            new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint })
+            .Sum();
 
     // A folder that contains itself is left whole, for the agent to refuse.
     private static IEnumerable<string> Split(string real, string[] above) =>

@@ -129,6 +129,8 @@ internal sealed class OpenDraft
             Retries = 0,
             RetryPolicy = null,
             TimeLimit = null,
+            Automatic = AutomaticLimits.None,
+            InPlaceBytes = 0,
             Lease = null,
             WaitLimit = null,
             ExpectedTime = null,

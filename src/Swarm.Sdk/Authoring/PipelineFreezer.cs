@@ -45,6 +45,16 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         ActivitySpec[] all =
             new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems, Warnings, open));
         Warnings.AddRange(open?.Warnings ?? []);
+        if (open is null && options.Profile.LastOrDefault(entry => entry.Automatic is not null)
+            is { Automatic: not AutomaticLimits.None }
+            && all.SelectMany(one => one.WithBodies()).All(one => one.Automatic == AutomaticLimits.None))
+        {
+            problems.Add(new CampaignProblem(
+                null,
+                "the profile has 'autosize', but no step can be sized",
+                "give the steps 'memory' or 'time', which is the most that they get"));
+        }
+
         StepSelection selection = new(problems, Warnings);
         ActivitySpec[] activities = open is null ? selection.Apply(all, options.Until, options.Rerun)
             : selection.ApplyToPart(all, options.Until, options.Rerun, open.Matched);

@@ -94,6 +94,11 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
         NeedsDraft needs = draft.Needs;
         draft.Needs = new(entry.Cores ?? needs.Cores, entry.Memory ?? needs.Memory, entry.Gpus ?? needs.Gpus);
         draft.TimeLimit = entry.Time ?? draft.TimeLimit;
+        if (entry.Automatic is { } automatic)
+        {
+            (draft.Automatic, draft.IsAutomaticOptional) = (automatic, entry.Pattern.AsSpan().ContainsAny('*', '?'));
+        }
+
         draft.Lease = entry.Lease ?? draft.Lease;
         draft.WaitLimit = entry.Wait ?? draft.WaitLimit;
         draft.Retries = entry.Retries ?? draft.Retries;

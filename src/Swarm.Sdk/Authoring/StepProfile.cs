@@ -17,6 +17,8 @@ internal sealed record StepProfile(string Pattern)
 
     public TimeSpan? Time { get; set; }
 
+    public AutomaticLimits? Automatic { get; set; }
+
     public TimeSpan? Lease { get; set; }
 
     public TimeSpan? Wait { get; set; }

@@ -76,6 +76,8 @@ internal static class UserFiles
         return spec.Inputs.All(Stays) ? spec : spec with
         {
             Inputs = [.. spec.Inputs.SelectMany(input => Stays(input) ? [input] : InPlace(input, folders))],
+            InPlaceBytes = spec.Automatic == AutomaticLimits.None ? 0
+                : spec.Inputs.Where(input => !Stays(input)).Sum(input => folders.BytesOf(FixedPathOf(input)!)),
             Environment = spec.Plugin is "noop" or "transfer" ? spec.Environment
                 : new Dictionary<string, string>(spec.Environment) { [UserPaths.InPlaceVariable] = "1" },
         };

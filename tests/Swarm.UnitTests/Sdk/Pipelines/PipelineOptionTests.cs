@@ -145,6 +145,54 @@ public sealed class PipelineOptionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_profile_with_a_wildcard_sizes_whatever_can_be_sized()
+    {
+        string profile = _folder.Write("p.yaml", """
+            "*": {autosize: true}
+            align: {memory: 16G, time: 2h}
+            sort: {memory: 4G, time: 1h, autosize: time}
+            """);
+        Campaign campaign = Start("x.cs", "--profile", profile);
+        campaign.Step("align").Bash($"t {Out("a")}");
+        campaign.Step("sort").Bash($"t {Out("b")}");
+        campaign.Step("count").Bash($"t {Out("c")}");
+        campaign.Step("train").Bash($"t {Out("d")}").Needs(memory: "1G").Within(new(1, 0, 0)).Checkpoint("state");
+        campaign.Step("order").Bash($"t {Out("e")}").Needs(memory: "1G").AtMostOnce();
+
+        Assert.Equal(
+            [AutomaticLimits.Both, AutomaticLimits.Time, default, AutomaticLimits.Memory, default],
+            (await campaign.FreezeAsync(default)).Graph.Activities.Select(one => one.Automatic));
+    }
+
+    [Fact]
+    public async Task A_sized_step_that_reads_in_place_knows_the_size_of_its_files_and_of_linked_ones()
+    {
+        _folder.Write("reads/lane/own", "123");
+        File.CreateSymbolicLink(_folder.PathOf("reads/linked"), _folder.Write("raw", "45"));
+        Campaign campaign = _folder.Start(new() { IsLocal = true });
+        campaign.Step("align").Bash($"t {new UserFile(_folder.PathOf("reads"))}").Needs(memory: "1G").AutoSize();
+
+        Assert.Equal(5, (await campaign.FreezeAsync(default)).Graph.Activities[0].InPlaceBytes);
+    }
+
+    [Theory]
+    [InlineData("align: {autosize: true}", "it declares no memory as the ceiling")]
+    [InlineData("align: {autosize: time, memory: 1G}", "it declares no time limit as the ceiling")]
+    [InlineData("'*': {autosize: true}", "no step can be sized")]
+    [InlineData("align: {autosize: cores}", "write true, false, memory or time")]
+    public async Task A_profile_that_cannot_size_what_it_names_is_refused(string text, string problem)
+    {
+        CampaignInvalidException refused = await Assert.ThrowsAsync<CampaignInvalidException>(async () =>
+        {
+            Campaign campaign = Start("x.cs", "--profile", _folder.Write("p.yaml", text));
+            campaign.Step("align").Bash($"t {Out("bam")}");
+            await campaign.FreezeAsync(default);
+        });
+
+        Assert.Contains(problem, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_profile_sets_each_step_and_its_own_entry_wins()
     {
         string profile = _folder.Write("site/hpc.yaml", """
