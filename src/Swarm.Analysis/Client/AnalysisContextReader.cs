@@ -1,7 +1,6 @@
 using System.Text;
 using Swarm.Analysis.Findings;
 using Swarm.Analysis.Prediction;
-using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -42,23 +41,17 @@ public static class AnalysisContextReader
             .SequenceEqual(context.Waits.Where(wait => wait.Remedy.Length > 0));
 
     /// <summary>What the swarm has learned about a campaign's kinds; empty if the caller may not read it.</summary>
-    public static async Task<IReadOnlyDictionary<ActivityKind, KindBaseline>> ReadBaselinesAsync(
+    public static async Task<IReadOnlyDictionary<ActivityKind, KindPrediction>> ReadBaselinesAsync(
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
     {
-        Predictions predictions;
         try
         {
-            predictions = await client.ReadPredictionsAsync(trace, cancellationToken);
+            return (await client.ReadPredictionsAsync(trace, cancellationToken)).Kinds;
         }
         catch (SwarmException refused) when (refused.Code == ErrorCode.NotAllowed)
         {
-            predictions = Predictions.None;
+            return Predictions.None.Kinds;
         }
-
-        return predictions.Kinds.ToDictionary(
-            kind => kind.Key,
-            kind => new KindBaseline(
-                kind.Value.Runs, kind.Value.MedianMicros, kind.Value.HighMicros, kind.Value.HighMemoryBytes));
     }
 
     internal static async Task<AnalysisContext> ReadAnalysisContextAsync(
@@ -96,7 +89,7 @@ public static class AnalysisContextReader
         Task<AgentStatus?> status = TryAsync(client.StatusAsync);
         Task<IReadOnlyList<SiteStatus>?> sites =
             TryAsync(async token => trace.Remote.Length == 0 ? [] : (await client.Sites.ListAsync(token)).Sites);
-        Task<IReadOnlyDictionary<ActivityKind, KindBaseline>?> baselines =
+        Task<IReadOnlyDictionary<ActivityKind, KindPrediction>?> baselines =
             TryAsync(token => client.ReadBaselinesAsync(trace, token));
         Task<Dictionary<int, Explanation>> explanations = EachAsync(
             StallRule.Sample(trace).Take(MaxExplained),

@@ -198,6 +198,8 @@ public static class HistoryClient
         kinds.AddRange(page.NewKinds.Select(kind => new ActivityKind(kind.Name, kind.Plugin)));
         int[] parents = [.. page.Parents];
         HashSet<int> hooks = [.. page.Hooks];
+        Dictionary<long, RunLimits> ceilings =
+            page.Ceilings.Chunk(3).ToDictionary(one => one[0], one => new RunLimits(one[1], one[2]));
         Resources previous = Resources.OneCore;
         for (int i = 0, at = 0; i < page.Names.Count; at += page.ParentCounts[i++])
         {
@@ -208,6 +210,7 @@ public static class HistoryClient
                     Needs = previous = needs == previous ? previous : needs,
                     TimeLimitMicros = page.TimeLimitMicros[i],
                     ExpectedMicros = page.ExpectedMicros[i],
+                    Ceiling = ceilings.GetValueOrDefault(i),
                     IsHook = hooks.Contains(i),
                 });
         }
@@ -231,17 +234,23 @@ public static class HistoryClient
                     : message < page.Facts.Count ? FactsCodec.Decode(page.Facts[message]) : null,
                 Message = hasMessage ? page.Messages[message++] : null,
                 Figures = at < 0 ? null
-                    : page.Workers.TryGetValue(i, out string? worker) ? FiguresAt(page.Figures, at).OnWorker(worker)
-                    : FiguresAt(page.Figures, at),
+                    : page.Workers.TryGetValue(i, out string? worker) ? FiguresAt(page, at).OnWorker(worker)
+                    : FiguresAt(page, at),
+                InputBytes = page.InputBytes.Count == 0 ? 0 : page.InputBytes[i],
                 OutputBytes = at < 0 ? 0 : page.Figures[at + 8],
             };
         }
     }
 
-    private static RunFigures FiguresAt(Google.Protobuf.Collections.RepeatedField<long> values, int at) =>
-        new(values[at], values[at + 1], values[at + 2], values[at + 3])
+    private static RunFigures FiguresAt(V1.ChangeColumnPage page, int at)
+    {
+        Google.Protobuf.Collections.RepeatedField<long> values = page.Figures;
+        int limits = 2 * (at / FiguresPerChange);
+        return new(values[at], values[at + 1], values[at + 2], values[at + 3])
         {
             Usage = new ProgramUsage(values[at + 4], values[at + 5], values[at + 6], values[at + 7]),
             IsReused = values[at + 9] != 0,
+            Granted = page.Granted.Count == 0 ? default : new(page.Granted[limits], page.Granted[limits + 1]),
         };
+    }
 }

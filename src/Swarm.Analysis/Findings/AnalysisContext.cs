@@ -1,5 +1,5 @@
 using System.Collections.ObjectModel;
-using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk.Views;
 
@@ -39,8 +39,8 @@ public sealed record AnalysisContext
     /// <summary>The final outputs that no running agent holds.</summary>
     internal IReadOnlyList<MissingResult> MissingResults { get; init; } = [];
 
-    public IReadOnlyDictionary<ActivityKind, KindBaseline> Baselines { get; init; } =
-        ReadOnlyDictionary<ActivityKind, KindBaseline>.Empty;
+    public IReadOnlyDictionary<ActivityKind, KindPrediction> Baselines { get; init; } =
+        ReadOnlyDictionary<ActivityKind, KindPrediction>.Empty;
 
     /// <summary>The command line that started the campaign, without secrets; empty if it is not known.</summary>
     public string CommandLine { get; init; } = "";

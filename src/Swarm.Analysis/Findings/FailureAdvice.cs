@@ -1,3 +1,4 @@
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 
@@ -33,13 +34,13 @@ internal sealed class FailureAdvice(AnalysisScope scope, OutcomeTable successes,
         scope.Context.CommandLine.Contains(" --profile", StringComparison.Ordinal)
             ? $"{advice}, or '{key}' in the profile, which wins" : advice;
 
-    private KindBaseline? BaselineOf(ActivityKind kind) => scope.Context.Baselines.GetValueOrDefault(kind);
+    private KindPrediction? BaselineOf(ActivityKind kind) => scope.Context.Baselines.GetValueOrDefault(kind);
 
     private string ForMemory(Setback first, string advice)
     {
         ActivityDefinition definition = first.Activity.Definition;
         long peak = Math.Max(
-            Math.Max(successes[definition.Kind].PeakMemoryBytes, BaselineOf(definition.Kind)?.PeakMemoryBytes ?? 0),
+            Math.Max(successes[definition.Kind].PeakMemoryBytes, BaselineOf(definition.Kind)?.HighMemoryBytes ?? 0),
             group.Max(one => Math.Max(
                 one.Activity.Definition.Needs.MemoryBytes, one.Attempt?.Figures?.Usage.PeakMemoryBytes ?? 0)));
         if (peak == 0)
@@ -68,7 +69,7 @@ internal sealed class FailureAdvice(AnalysisScope scope, OutcomeTable successes,
     {
         ActivityDefinition definition = first.Activity.Definition;
         long longest = Math.Max(
-            Math.Max(successes[definition.Kind].LongestMicros, BaselineOf(definition.Kind)?.P95RunMicros ?? 0),
+            Math.Max(successes[definition.Kind].LongestMicros, BaselineOf(definition.Kind)?.HighMicros ?? 0),
             group.Max(one => (one.Attempt?.RunMicros(0) ?? 0) / 1_000_000 * 1_000_000));
 
         // A Pegasus job has one limit, which is also its walltime.

@@ -1,3 +1,4 @@
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 
@@ -6,11 +7,6 @@ namespace Swarm.Analysis.Findings;
 /// <summary>Collects the run times that can be compared with others of their kind.</summary>
 internal static class RunSamples
 {
-    // These turn a median absolute deviation, and the distance from the median to the 95th percentile, into the
-    // standard deviation of a normal distribution.
-    private const double MadScale = 1.4826;
-    private const double P95Scale = 1.645;
-    private const double AssumedSpread = 0.3;
     private const int MinEarlierRuns = 3;
 
     internal static List<RunSample> Of(AnalysisScope scope)
@@ -25,12 +21,13 @@ internal static class RunSamples
                 && (latest.State == ActivityState.Running || latest.Outcome() == AttemptOutcome.Succeeded))
             .GroupBy(one => one.Definition.Kind))
         {
-            TracedAttempt[] ended = [.. kind.Select(one => one.Latest!).Where(attempt => !attempt.IsOpen)];
-            double[] logs =
-                [.. ended.Select(attempt => Math.Log(Math.Max(1, attempt.RunMicros(0)) * SpeedOf(attempt)))];
-            RunSample.Norm? norm = ended.Length >= KindBaseline.EnoughRuns
-                ? NormOf(logs, ended.Any(attempt => attempt.Agent != ended[0].Agent))
-                : NormOf(logs, scope.Context.Baselines.GetValueOrDefault(kind.Key));
+            TracedActivity[] ended = [.. kind.Where(one => !one.Latest!.IsOpen)];
+            SizeModel.Sample[] own = Array.ConvertAll(
+                ended,
+                one => new SizeModel.Sample(one.InputBytes, (long)(one.Latest!.RunMicros(0) * SpeedOf(one.Latest!))));
+            RunSample.Norm? norm = ended.Length >= KindPrediction.EnoughRuns
+                ? new(SizeModel.Of(own)!, false, ended.Any(one => one.Latest!.Agent != ended[0].Latest!.Agent))
+                : NormOfOthers(own, scope.Context.Baselines.GetValueOrDefault(kind.Key)?.Time);
             if (norm is not null)
             {
                 samples.AddRange(kind.Select(
@@ -49,29 +46,19 @@ internal static class RunSamples
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 
-    private static RunSample.Norm NormOf(double[] logs, bool isShared)
+    // The history includes this campaign, whose runs must not be judged by themselves.
+    private static RunSample.Norm? NormOfOthers(SizeModel.Sample[] own, SizeModel? history)
     {
-        double median = Median(logs);
-        return new RunSample.Norm(
-            Math.Exp(median), MadScale * Median(logs.Select(log => Math.Abs(log - median))), logs.Length, false,
-            isShared);
-    }
-
-    private static RunSample.Norm? NormOf(double[] ownLogs, KindBaseline? baseline)
-    {
-        if (baseline is not { MedianRunMicros: > 0 } || baseline.Runs - ownLogs.Length < MinEarlierRuns)
+        List<SizeModel.Sample> others = [.. history?.Samples.Where(one => !one.IsLowerBound) ?? []];
+        foreach (SizeModel.Sample run in own)
         {
-            return null;
+            int same = others.FindLastIndex(other => Math.Abs(other.Value - run.Value) <= run.Value / 100);
+            if (same >= 0)
+            {
+                others.RemoveAt(same);
+            }
         }
 
-        // The baseline includes this campaign, so its high value may be the very run that is to be judged.
-        double high = Math.Log(Math.Max(baseline.MedianRunMicros, baseline.P95RunMicros));
-        double spread = (high - Math.Log(baseline.MedianRunMicros)) / P95Scale;
-        return new RunSample.Norm(
-            baseline.MedianRunMicros,
-            ownLogs.Any(log => Math.Abs(log - high) < 0.01) ? Math.Min(spread, AssumedSpread) : spread,
-            baseline.Runs,
-            true,
-            false);
+        return others.Count < MinEarlierRuns ? null : new RunSample.Norm(SizeModel.Of(others)!, true, false);
     }
 }

@@ -81,8 +81,8 @@ internal sealed class Setback
             {
                 TracedAttempt attempt = activity.Attempts[i];
 
-                // A try during an outage is neither the activity's fault nor its agent's.
-                if (attempt.Outcome() == AttemptOutcome.Failed
+                // A try during an outage or with too small an automatic limit is the fault of no activity or agent.
+                if ((attempt.Outcome() == AttemptOutcome.Failed && !attempt.WasUndersized(activity))
                     || (attempt.Outcome() == AttemptOutcome.Requeued && attempt.Facts.Wait is not { IsOutage: true }))
                 {
                     bool isLast = i == activity.Attempts.Count - 1 && attempt.State == ActivityState.Failed;

@@ -1,18 +1,27 @@
 using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Findings;
 
-/// <summary>Finds runs that take far longer than others of their kind.</summary>
+/// <summary>Finds runs that take far longer than others of their kind, given the size of their input.</summary>
 internal static class StragglerRule
 {
     internal const string Id = "straggler";
 
-    private const double MinScore = 3.5;
     private const long MinExcessMicros = 10_000_000;
     private const int MaxFindings = 5;
 
-    internal static bool IsStraggler(RunSample run) => run.ExcessMicros > MinExcessMicros
-        && run.Residual >= Math.Log(2) && run.Residual > MinScore * run.Typical.Spread;
+    internal static bool IsStraggler(RunSample run) => run.ExcessMicros > MinExcessMicros && run.IsOutlier;
+
+    /// <summary>Whether any attempt has been running for long enough to be one.</summary>
+    internal static bool MayHaveRunning(CampaignTrace trace) => trace.Activities.Any(one =>
+        one.Latest is { State: ActivityState.Running } open && open.RunMicros(trace.NowMicros) > MinExcessMicros);
+
+    /// <summary>The stragglers that are still running, each with a sentence.</summary>
+    internal static IEnumerable<(TracedActivity Activity, string Evidence)> Running(
+        CampaignTrace trace, AnalysisContext context) =>
+        RunSamples.Of(new AnalysisScope(trace, context)).Where(run => run.Attempt.IsOpen && IsStraggler(run))
+            .Select(run => (run.Activity, EvidenceOf(run)));
 
     /// <param name="explained">The activities that a slow agent accounts for.</param>
     internal static IEnumerable<Finding> Find(AnalysisScope scope, List<RunSample> runs, HashSet<int> explained)
@@ -40,10 +49,7 @@ internal static class StragglerRule
             isRunning || isCritical ? Severity.Warning : Severity.Info,
             $"{scope.Subject(activities)} {verb} much longer than usual")
         {
-            Evidence = $"{AnalysisScope.Quoted(worst.Activity.Name)} {(isRunning ? "has run" : "ran")} for "
-                + $"{Quantities.Duration(worst.RunMicros)}, {Quantities.Times(Math.Exp(worst.Residual))} the median of "
-                + $"{Quantities.Duration(worst.ExpectedMicros)} over {worst.Typical.Runs} runs"
-                + (worst.Typical.IsFromHistory ? " in this and other campaigns" : ""),
+            Evidence = EvidenceOf(worst),
             Details =
             [
                 .. isCritical && !isRunning ? ["The delay is on the critical path."] : Array.Empty<string>(),
@@ -66,6 +72,17 @@ internal static class StragglerRule
             finding, [.. slow.Where(run => run.Attempt.IsOpen).Select(run => run.Activity.Index)]);
     }
 
+    private static string EvidenceOf(RunSample run)
+    {
+        string expected = Quantities.Duration(run.ExpectedMicros);
+        string usual = run.Activity.InputBytes > 0 && run.Typical.Model.Grows
+            ? $"{expected} that is expected for {Quantities.Bytes(run.Activity.InputBytes)} of input after"
+            : $"median of {expected} over";
+        return $"{AnalysisScope.Quoted(run.Activity.Name)} {(run.Attempt.IsOpen ? "has run" : "ran")} for "
+            + $"{Quantities.Duration(run.RunMicros)}, {Quantities.Times(Math.Exp(run.Residual))} the {usual} "
+            + $"{run.Predicted.Runs} runs{(run.Typical.IsFromHistory ? " in other campaigns" : "")}";
+    }
+
     // Tells more work from the same work done more slowly.
     private static IEnumerable<string> Compare(RunSample worst, List<RunSample> runs)
     {
@@ -78,7 +95,7 @@ internal static class StragglerRule
 
         double read = own.ReadBytes / Math.Max(1 << 20, RunSamples.Median(peers.Select(one => (double)one.ReadBytes)));
         double cpu = own.CpuMicros / RunSamples.Median(peers.Select(one => (double)one.CpuMicros));
-        if (read >= 2)
+        if (read >= 2 && worst.Activity.InputBytes == 0)
         {
             yield return $"It read {Quantities.Times(read)} as much data as usual, so its input is probably larger.";
         }

@@ -24,7 +24,7 @@ internal static class EndEstimator
         }
 
         ExpectedDurations durations = new(trace, predictions);
-        double?[] expected = [.. remaining.Select(activity => durations.Of(activity.Definition))];
+        double?[] expected = [.. remaining.Select(durations.Of)];
         if (expected.Count(micros => micros is null) * 2 > expected.Length)
         {
             return null;

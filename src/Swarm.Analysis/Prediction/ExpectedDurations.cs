@@ -2,13 +2,16 @@ using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Prediction;
 
-/// <summary>How long each activity of a campaign is expected to occupy its cores, staging included.</summary>
+/// <summary>
+/// How long each activity of a campaign is expected to occupy its cores: the declared or the predicted time, corrected
+/// by what the campaign's own runs took, staging included.
+/// </summary>
 internal sealed class ExpectedDurations
 {
     // With fewer runs of its own, a campaign relies on the history of its owner, which includes them.
     private const int MinOwnRuns = 3;
 
-    private readonly Dictionary<ActivityKind, OwnRuns> _own = [];
+    private readonly Dictionary<(ActivityKind Kind, bool IsDeclared), OwnRuns> _own = [];
     private readonly Predictions _predictions;
 
     internal ExpectedDurations(CampaignTrace trace, Predictions predictions)
@@ -18,14 +21,9 @@ internal sealed class ExpectedDurations
         {
             if (activity is { State: ActivityState.Completed, IsReused: false, Latest: { } run })
             {
-                long micros = run.BusyMicros(trace.NowMicros);
-                long declared = activity.Definition.ExpectedMicros;
-                OwnRuns own = _own.GetValueOrDefault(activity.Definition.Kind);
-                _own[activity.Definition.Kind] = new OwnRuns(
-                    own.Count + 1,
-                    own.Micros + micros,
-                    own.DeclaredMicros + declared,
-                    own.MicrosOfDeclared + (declared > 0 ? micros : 0));
+                OwnRuns own = _own.GetValueOrDefault(KeyOf(activity));
+                _own[KeyOf(activity)] = new OwnRuns(
+                    own.Count + 1, own.Micros + run.BusyMicros(trace.NowMicros), own.Weight + WeightOf(activity));
                 Completed++;
             }
         }
@@ -35,21 +33,34 @@ internal sealed class ExpectedDurations
     internal int Completed { get; }
 
     /// <summary>The expected time in microseconds; null if it is neither declared nor measured.</summary>
-    internal double? Of(ActivityDefinition activity)
+    internal double? Of(TracedActivity activity)
     {
-        OwnRuns own = _own.GetValueOrDefault(activity.Kind);
+        OwnRuns own = _own.GetValueOrDefault(KeyOf(activity));
         double speed = Math.Max(1, _predictions.SpeedPermille) / 1000.0;
-        if (activity.ExpectedMicros > 0)
+        if (activity.Definition.ExpectedMicros > 0)
         {
-            return activity.ExpectedMicros
-                * (own.DeclaredMicros > 0 ? own.MicrosOfDeclared / own.DeclaredMicros : 1 / speed);
+            return activity.Definition.ExpectedMicros * (own.Count > 0 ? own.Micros / own.Weight : 1 / speed);
         }
 
-        return own.Count < MinOwnRuns && _predictions.For(activity.Kind) is { } learned && learned.Runs > own.Count
-            ? learned.MedianMicros / speed
-            : own.Count > 0 ? own.Micros / own.Count : null;
+        if (own.Count < MinOwnRuns && ModelOf(activity) is { } learned && learned.Samples.Count > own.Count)
+        {
+            return WeightOf(activity) / speed;
+        }
+
+        // An input that does not exist yet is taken to be like those so far.
+        return own.Count == 0 ? null
+            : activity.InputBytes > 0 ? WeightOf(activity) * own.Micros / own.Weight : own.Micros / own.Count;
     }
 
-    /// <summary>The sums over a kind's completed runs; the last two cover those with a declared time.</summary>
-    private readonly record struct OwnRuns(int Count, double Micros, double DeclaredMicros, double MicrosOfDeclared);
+    private static (ActivityKind, bool) KeyOf(TracedActivity activity) =>
+        (activity.Definition.Kind, activity.Definition.ExpectedMicros > 0);
+
+    private SizeModel? ModelOf(TracedActivity activity) => _predictions.For(activity.Definition.Kind)?.Time;
+
+    // Its time at speed 1. Where nothing is known, all activities of a kind count alike.
+    private double WeightOf(TracedActivity activity) => activity.Definition.ExpectedMicros is > 0 and long declared
+        ? declared : Math.Max(1, ModelOf(activity)?.ExpectedAt(activity.InputBytes) ?? 1);
+
+    /// <summary>The sums over a kind's completed runs.</summary>
+    private readonly record struct OwnRuns(int Count, double Micros, double Weight);
 }

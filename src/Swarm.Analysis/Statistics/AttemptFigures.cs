@@ -36,6 +36,11 @@ public static class AttemptFigures
         attempt.Outcome() is not (AttemptOutcome.Open or AttemptOutcome.ReuseCheck)
         && !(activity.State == ActivityState.Completed && ReferenceEquals(attempt, activity.Latest));
 
+    /// <summary>Whether it exceeded an automatic limit that was below the declared one.</summary>
+    internal static bool WasUndersized(this TracedAttempt attempt, TracedActivity activity) =>
+        attempt.Figures?.Granted.ExceededBy(attempt.Code) is > 0 and long limit
+        && limit < activity.Definition.Ceiling.ExceededBy(attempt.Code);
+
     /// <summary>Whether its time was lost: it left neither a result nor a new checkpoint.</summary>
     internal static bool IsBadput(this TracedAttempt attempt, TracedActivity activity) =>
         attempt.IsWasted(activity) && !attempt.Facts.HasSavedCheckpoint;

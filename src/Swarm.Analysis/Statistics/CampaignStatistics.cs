@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Statistics;
@@ -24,7 +25,7 @@ public sealed record CampaignStatistics(
     /// <summary>Computes the statistics.</summary>
     /// <param name="baselines">Informs the suggestions for kinds of which the campaign has few runs.</param>
     public static CampaignStatistics Of(
-        CampaignTrace trace, IReadOnlyDictionary<ActivityKind, KindBaseline>? baselines = null)
+        CampaignTrace trace, IReadOnlyDictionary<ActivityKind, KindPrediction>? baselines = null)
     {
         long now = trace.UntilMicros;
         GroupAccumulator total = new(trace.Name, "", now);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Statistics;
@@ -19,7 +20,7 @@ internal static class ResourceAdvisor
 
     /// <summary>The figures of a kind. If its activities differ in their requests, each is judged apart.</summary>
     internal static ResourceUse Of(
-        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindBaseline? baseline, long nowMicros)
+        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindPrediction? baseline, long nowMicros)
     {
         ResourceUse whole = Compare(kind, activities, baseline, nowMicros);
         TracedActivity[][] requests =
@@ -52,12 +53,12 @@ internal static class ResourceAdvisor
     }
 
     private static ResourceUse Compare(
-        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindBaseline? baseline, long nowMicros)
+        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindPrediction? baseline, long nowMicros)
     {
         (int cores, long memory, int gpus, long limit) = (0, 0, 0, 0);
         (long peak, long longest, int runs, bool ranOutOfMemory, bool timedOut) = (0, 0, 0, false, false);
         List<long> used = [];
-        (bool isPartial, bool lacksPeak) = (false, false);
+        (bool isPartial, bool keepsMemory) = (false, false);
         foreach (TracedActivity activity in activities)
         {
             Resources needs = activity.Definition.Needs;
@@ -65,10 +66,13 @@ internal static class ResourceAdvisor
             memory = Math.Max(memory, needs.MemoryBytes);
             limit = Math.Max(limit, activity.Definition.TimeLimitMicros);
 
+            // A generous ceiling of automatic requests costs nothing.
+            keepsMemory |= activity.Definition.Ceiling.MemoryBytes > 0;
+
             // One that has run without completing may be the largest.
             isPartial |= activity.State != ActivityState.Completed
                 && activity.Attempts.Any(attempt => attempt.RunningMicros > 0);
-            foreach (TracedAttempt attempt in activity.Attempts)
+            foreach (TracedAttempt attempt in activity.Attempts.Where(one => !one.WasUndersized(activity)))
             {
                 ranOutOfMemory |= attempt.Code == ErrorCode.OutOfMemory;
 
@@ -79,7 +83,7 @@ internal static class ResourceAdvisor
                 if (attempt.Outcome() == AttemptOutcome.Succeeded)
                 {
                     runs++;
-                    lacksPeak |= attempt.Figures is not { Usage.PeakMemoryBytes: > 0 };
+                    keepsMemory |= attempt.Figures is not { Usage.PeakMemoryBytes: > 0 };
                     longest = Math.Max(longest, attempt.RunMicros(nowMicros));
                     if (attempt.Figures is { RunMicros: >= MinMeasuredRunMicros, Usage.CpuMicros: > 0 } figures)
                     {
@@ -95,11 +99,11 @@ internal static class ResourceAdvisor
             PeakMemoryBytes = peak,
             LongestRunMicros = longest,
         };
-        baseline = runs < KindBaseline.EnoughRuns ? baseline : null;
+        baseline = runs < KindPrediction.EnoughRuns ? baseline : null;
         List<string> reasons = [];
         Resources suggested = new(
             Cores(use, isPartial, reasons),
-            Memory(use, baseline, ranOutOfMemory, runs > 0, isPartial || lacksPeak, reasons),
+            Memory(use, baseline, ranOutOfMemory, runs > 0, isPartial || keepsMemory, reasons),
             gpus);
         long time = TimeLimit(use, baseline, timedOut, reasons);
         return reasons.Count == 0 ? use : use with
@@ -158,10 +162,11 @@ internal static class ResourceAdvisor
     }
 
     private static long Memory(
-        ResourceUse use, KindBaseline? baseline, bool ranOut, bool hasSucceeded, bool isPartial, List<string> reasons)
+        ResourceUse use, KindPrediction? baseline, bool ranOut, bool hasSucceeded, bool isPartial,
+        List<string> reasons)
     {
         long requested = use.Requested.MemoryBytes;
-        long peak = Math.Max(use.PeakMemoryBytes, baseline?.PeakMemoryBytes ?? 0);
+        long peak = Math.Max(use.PeakMemoryBytes, baseline?.HighMemoryBytes ?? 0);
         if (ranOut && Math.Max(peak, requested) > 0)
         {
             reasons.Add("ran out of memory");
@@ -169,7 +174,7 @@ internal static class ResourceAdvisor
         }
 
         // The peak of a run that ended early says nothing about how little memory is enough.
-        bool isTooLarge = peak > 0 && (hasSucceeded || baseline is { PeakMemoryBytes: > 0 })
+        bool isTooLarge = peak > 0 && (hasSucceeded || baseline is { HighMemoryBytes: > 0 })
             && peak <= requested / 3 && requested - MemoryFor(peak) >= NotableMemoryBytes;
         bool isTooSmall = requested > 0 && peak >= 0.95 * requested;
         if (!isTooSmall && (isPartial || !(isTooLarge || (requested == 0 && peak >= NotableMemoryBytes))))
@@ -183,9 +188,9 @@ internal static class ResourceAdvisor
         return MemoryFor(peak);
     }
 
-    private static long TimeLimit(ResourceUse use, KindBaseline? baseline, bool timedOut, List<string> reasons)
+    private static long TimeLimit(ResourceUse use, KindPrediction? baseline, bool timedOut, List<string> reasons)
     {
-        long longest = Math.Max(use.LongestRunMicros, baseline?.P95RunMicros ?? 0);
+        long longest = Math.Max(use.LongestRunMicros, baseline?.HighMicros ?? 0);
         if (use.TimeLimitMicros == 0 || (!timedOut && longest < 0.9 * use.TimeLimitMicros))
         {
             return 0;

@@ -6,11 +6,14 @@ namespace Swarm.Analysis.Traces;
 /// <param name="Parents">The indexes of the activities that it depends on.</param>
 public sealed record ActivityDefinition(string Name, ActivityKind Kind, IReadOnlyList<int> Parents)
 {
-    /// <summary>The resources that its first attempt requests.</summary>
+    /// <summary>The resources that it declares.</summary>
     public Resources Needs { get; init; } = Resources.OneCore;
 
     /// <summary>Its time limit; 0 for none.</summary>
     public long TimeLimitMicros { get; init; }
+
+    /// <summary>The most that its automatic limits can be.</summary>
+    internal RunLimits Ceiling { get; init; }
 
     /// <summary>The run time that its author declared; 0 for none.</summary>
     public long ExpectedMicros { get; init; }

@@ -80,6 +80,7 @@ public sealed record CampaignTrace
                     new ActivityDefinition(spec.Name, kinds[groups.IndexOf(i)], graph.Parents(i).ToArray())
                     {
                         Needs = spec.Resources,
+                        Ceiling = RunLimits.Of(spec),
                         IsHook = spec.Hook is not null,
                         TimeLimitMicros = (long)(spec.TimeLimit?.TotalMicroseconds ?? 0),
                         ExpectedMicros = (long)(spec.ExpectedTime?.TotalMicroseconds ?? 0),

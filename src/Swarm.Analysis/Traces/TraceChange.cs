@@ -13,5 +13,8 @@ public readonly record struct TraceChange(
 
     public RunFigures? Figures { get; init; }
 
+    /// <summary>The size of the activity's inputs; 0 if it is unknown.</summary>
+    public long InputBytes { get; init; }
+
     public long OutputBytes { get; init; }
 }

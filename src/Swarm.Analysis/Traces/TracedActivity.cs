@@ -32,6 +32,9 @@ public sealed class TracedActivity
     /// <summary>What that message says, as data.</summary>
     public StatusFacts Facts { get; private set; } = StatusFacts.None;
 
+    /// <summary>The size of its inputs; 0 if it has none, and until it is known.</summary>
+    public long InputBytes { get; private set; }
+
     /// <summary>Its attempts, oldest first.</summary>
     public IReadOnlyList<TracedAttempt> Attempts => _attempts;
 
@@ -95,6 +98,7 @@ public sealed class TracedActivity
         }
 
         IsExcused = false;
+        InputBytes = change.InputBytes > 0 ? change.InputBytes : InputBytes;
         _readyMicros = change.State.IsFinal() ? null : _readyMicros;
         AddedMicros = SinceMicros == 0 && change is { State: ActivityState.Created, Code: ErrorCode.None }
             ? change.Micros : AddedMicros;

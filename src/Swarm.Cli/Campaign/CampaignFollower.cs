@@ -47,8 +47,9 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
             context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table ? new(begin) : null;
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task estimates = context.Form != Output.OutputForm.Table ? Task.CompletedTask
-            : new RemainingTime(client, id, context.Time).KeepEstimatingAsync(
-                board is null ? s_lineEstimates : s_boardEstimates, end => ShowEstimate(end, board), ended.Token);
+            : new RemainingTime(client, id, context.Time) { OnStraggler = context.Terminal.WriteMessage }
+                .KeepEstimatingAsync(
+                    board is null ? s_lineEstimates : s_boardEstimates, end => ShowEstimate(end, board), ended.Token);
         Task waits = context.Form == Output.OutputForm.Quiet ? Task.CompletedTask
             : new WaitReporter(client, context, id) { HasProgram = HasProgram }.RunAsync(begin.Waits, ended.Token);
         try

@@ -1,4 +1,6 @@
 using Swarm.Analysis.Client;
+using Swarm.Analysis.Findings;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Cli.Output;
@@ -9,7 +11,8 @@ using Swarm.Sdk.Views;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
-/// Estimates when a running campaign ends, from its own runs and those of its owner's earlier campaigns.
+/// Estimates when a running campaign ends, from its own runs and those of its owner's earlier campaigns, and notices
+/// the attempts that are far behind their prediction.
 /// </summary>
 internal sealed class RemainingTime(SwarmClient client, string campaign, TimeProvider time)
 {
@@ -19,7 +22,11 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
     // A report does not wait longer for an estimate.
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
 
+    private readonly HashSet<ActivityKind> _reported = [];
     private CampaignTrace? _trace;
+
+    /// <summary>Receives a message on the first straggler of each step, while it runs.</summary>
+    internal Action<string>? OnStraggler { get; init; }
 
     /// <summary>The time left and the end, as text; null if the end is unknown or less than a second away.</summary>
     internal static string? Describe(DateTimeOffset? end, DateTimeOffset now) =>
@@ -83,12 +90,33 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
             _trace = _trace is null
                 ? await client.ReadTraceAsync(campaign, cancellationToken)
                 : await client.RefreshAsync(_trace, cancellationToken);
-            return (await client.ReadPredictionsAsync(_trace, cancellationToken)).EstimateEnd(_trace) is { } estimate
+            Predictions predictions = await client.ReadPredictionsAsync(_trace, cancellationToken);
+            await ReportStragglersAsync(_trace, predictions, cancellationToken);
+            return predictions.EstimateEnd(_trace) is { } estimate
                 ? time.GetUtcNow() + TimeSpan.FromMicroseconds(estimate.RemainingMicros) : null;
         }
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
         {
             return null;
+        }
+    }
+
+    private async Task ReportStragglersAsync(
+        CampaignTrace trace, Predictions predictions, CancellationToken cancellationToken)
+    {
+        if (OnStraggler is null || !StragglerRule.MayHaveRunning(trace))
+        {
+            return;
+        }
+
+        AgentRoster roster = await client.AgentsAsync(all: true, cancellationToken);
+        AnalysisContext context = new() { Baselines = predictions.Kinds, Agents = roster.Agents };
+        foreach ((TracedActivity activity, string evidence) in StragglerRule.Running(trace, context))
+        {
+            if (_reported.Add(activity.Definition.Kind))
+            {
+                OnStraggler($"{evidence}; 'swarm campaign analyze' says what to do");
+            }
         }
     }
 }

@@ -71,6 +71,7 @@ internal static class StatsReport
                 "resources",
                 Title("Requested and used", stats.Resources.Count, "resources"),
                 StatsTables.Resources(stats.Resources.Take(max)))
+            .Table("automatic", "Automatic requests", StatsTables.Automatic(AutomaticSavings.Of(trace)))
             .Lines(
                 "suggestions",
                 Title("Suggestions", advised.Length, "resources"),

@@ -47,6 +47,17 @@ internal static class StatsTables
             one => Optional(one.SuggestedTimeLimitMicros > 0 ? one.SuggestedTimeLimitMicros : null)),
         new("suggestion", "", one => Cell.Of(one.Suggestion)));
 
+    internal static Grid Automatic(IEnumerable<AutomaticSavings> kinds) => Grid.Of<AutomaticSavings>(
+        kinds,
+        new("kind", "Step", one => Cell.Of(one.Kind.Name)),
+        new("attempts", "Attempts", one => Cell.Of(one.Attempts), true),
+        new("tooSmall", "Too small", one => Cell.Of(one.TooSmall), true),
+        new("reservedGibHours", "GiB-h", one => Cell.Hours(one.ReservedGibHours), true),
+        new("declaredGibHours", "If fixed", one => Cell.Hours(one.DeclaredGibHours), true),
+        new("savedMemoryPercent", "Saved", one => Percent(one.SavedMemory), true),
+        new("requestedMicros", "Time limits", one => Span(one.RequestedMicros), true),
+        new("declaredMicros", "If fixed", one => Span(one.DeclaredMicros), true));
+
     internal static Grid Attempts(CampaignTrace trace) => Grid.Of<(TracedActivity Of, TracedAttempt Run)>(
         trace.Activities.SelectMany(activity => activity.Attempts.Select(attempt => (activity, attempt))),
         new("activity", "", one => Raw(one.Of.Name)),

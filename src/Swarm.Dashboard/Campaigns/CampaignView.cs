@@ -1,4 +1,5 @@
 using Swarm.Analysis.Findings;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Charts;
@@ -62,7 +63,7 @@ public sealed class CampaignView
     internal CampaignContext Context { get; set; } = CampaignContext.None;
 
     /// <summary>What earlier campaigns measured. It is set before <see cref="Statistics"/> is used.</summary>
-    internal IReadOnlyDictionary<ActivityKind, KindBaseline>? Baselines { get; set; }
+    internal IReadOnlyDictionary<ActivityKind, KindPrediction>? Baselines { get; set; }
 
     /// <summary>The analysis with its context, once it has been read.</summary>
     internal Tuple<CampaignAnalysis, AnalysisContext>? Analyzed { get; set; }

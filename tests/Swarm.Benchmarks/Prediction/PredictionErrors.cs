@@ -24,18 +24,20 @@ internal sealed class PredictionErrors
         foreach (TracedActivity activity in trace.Activities)
         {
             if (activity.Latest?.Figures is not { RunMicros: > 0 } actual
-                || before.For(activity.Definition.Kind) is not { } predicted)
+                || before.For(activity.Definition.Kind) is not { Time: { } time } known)
             {
                 continue;
             }
 
-            _time.Add(Error(predicted.MedianMicros, actual.RunMicros));
+            SizeModel.Estimate predicted = time.At(activity.InputBytes);
+            _time.Add(Error(predicted.Expected, actual.RunMicros));
             _timeByDefault.Add(Error(DefaultMicros, actual.RunMicros));
-            _timesWithinHigh += actual.RunMicros <= predicted.HighMicros ? 1 : 0;
-            if (predicted.MedianMemoryBytes > 0 && actual.Usage.PeakMemoryBytes is > 0 and long peak)
+            _timesWithinHigh += actual.RunMicros <= predicted.High ? 1 : 0;
+            if (known.Memory?.At(activity.InputBytes) is { } memory
+                && actual.Usage.PeakMemoryBytes is > 0 and long peak)
             {
-                _memory.Add(Error(predicted.MedianMemoryBytes, peak));
-                _peaksWithinHigh += peak <= predicted.HighMemoryBytes ? 1 : 0;
+                _memory.Add(Error(memory.Expected, peak));
+                _peaksWithinHigh += peak <= memory.High ? 1 : 0;
             }
         }
 
@@ -71,5 +73,5 @@ internal sealed class PredictionErrors
         }
     }
 
-    private static double Error(long predicted, long actual) => 100.0 * Math.Abs(predicted - actual) / actual;
+    internal static double Error(long predicted, long actual) => 100.0 * Math.Abs(predicted - actual) / actual;
 }

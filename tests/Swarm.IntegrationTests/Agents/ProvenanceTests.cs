@@ -145,8 +145,8 @@ public sealed class ProvenanceTests
 
         Assert.Equal(Enumerable.Range(0, 121), lineage.Runs.Select(run => run.Id.Index));
         Assert.Equal(metadata, lineage.Runs[119].Metadata);
-        Assert.Equal(40, learned.For(new("t-*", "noop"))!.Runs);
-        Assert.True(learned.For(new("script", "shell")) is { Runs: 1, MedianMicros: > 0 });
+        Assert.Equal(40, learned.For(new("t-*", "noop"))!.Time!.Samples.Count);
+        Assert.True(learned.For(new("script", "shell")) is { Time.Samples: [{ Value: > 0 }] });
         Assert.Equal((long)(swarm["alpha"].Options.Cores * 1000), learned.MilliCores);
     }
 

@@ -1,5 +1,5 @@
 using Swarm.Analysis.Findings;
-using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Traces;
 using Swarm.Model;
 using Swarm.Sdk.Views;
@@ -64,13 +64,33 @@ public sealed class AnomalyFindingTests
         _campaign.Succeed(_campaign.Add("merge"), seconds: 100);
         AnalysisContext context = new()
         {
-            Baselines = new Dictionary<ActivityKind, KindBaseline>
+            Baselines = new Dictionary<ActivityKind, KindPrediction>
             {
-                [new("merge", "shell")] = new(runs, 10 * Second, highSeconds * Second, 0),
+                [new("merge", "shell")] = new(ScriptedCampaign.ModelOf(runs, 10 * Second, highSeconds * Second), null),
             },
         };
 
         Assert.Equal(isFlagged ? 1 : 0, _campaign.Findings(context: context).Count);
+    }
+
+    [Fact]
+    public void A_large_input_is_no_straggler_but_a_small_one_that_runs_as_long_is()
+    {
+        foreach (int mebibytes in (int[])[10, 20, 30, 50, 80, 120])
+        {
+            _campaign.InputBytes = mebibytes << 20;
+            _campaign.Succeed(_campaign.Add($"work-{mebibytes}"), seconds: mebibytes);
+        }
+
+        _campaign.InputBytes = 1000 << 20;
+        _campaign.Begin(_campaign.Add("work-large"), "a");
+        _campaign.InputBytes = 15 << 20;
+        _campaign.Begin(_campaign.Add("work-small"), "a");
+        _campaign.Now += 900;
+
+        Assert.Equal(
+            "'work-small' has run for 15 min, 60 times the 15 s that is expected for 15 MiB of input after 6 runs",
+            Assert.Single(StragglerRule.Running(_campaign.Trace(ActivityState.Running), new())).Evidence);
     }
 
     [Fact]

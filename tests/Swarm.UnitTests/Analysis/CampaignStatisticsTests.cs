@@ -1,3 +1,4 @@
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Model;
@@ -127,10 +128,28 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void Automatic_requests_are_charged_for_a_kill_which_is_no_finding_and_no_reason_for_advice()
+    {
+        (_campaign.Ceiling, _campaign.Granted) = (new(16L << 30, 0), new(1L << 30, 0));
+        int work = _campaign.Add("work", new Resources(1000, 16L << 30));
+        _campaign.Fail(work, "killed", code: ErrorCode.OutOfMemory, seconds: 7200);
+        _campaign.Granted = new(2L << 30, 0);
+        _campaign.Succeed(work, seconds: 3600, usage: new(0, 1500 * Mebibyte));
+
+        AutomaticSavings saved = Assert.Single(AutomaticSavings.Of(_campaign.Trace()));
+
+        Assert.Equal((2, 1), (saved.Attempts, saved.TooSmall));
+        Assert.Equal(0.75, saved.SavedMemory!.Value, 6);
+        Assert.Empty(CampaignStatistics.Of(_campaign.Trace()).Resources[0].Suggestion);
+        Assert.Empty(_campaign.Findings(ActivityState.Completed));
+    }
+
+    [Fact]
     public void One_small_run_does_not_lower_a_request_that_other_campaigns_needed()
     {
         _campaign.Succeed(_campaign.Add("work", new Resources(1000, 8L << 30)), usage: new(0, 100 * Mebibyte));
-        Dictionary<ActivityKind, KindBaseline> baselines = new() { [new("work", "shell")] = new(9, 1, 1, 6L << 30) };
+        Dictionary<ActivityKind, KindPrediction> baselines =
+            new() { [new("work", "shell")] = new(null, ScriptedCampaign.ModelOf(9, 1, 6L << 30)) };
 
         Assert.NotNull(CampaignStatistics.Of(_campaign.Trace()).Resources[0].Suggested);
         Assert.Null(CampaignStatistics.Of(_campaign.Trace(), baselines).Resources[0].Suggested);

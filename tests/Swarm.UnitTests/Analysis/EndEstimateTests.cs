@@ -93,18 +93,29 @@ public sealed class EndEstimateTests
     }
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(1, 64L << 20)]
-    [InlineData(1L << 30, 1536L << 20)]
-    [InlineData(long.MaxValue, long.MaxValue)]
-    public void The_suggested_memory_leaves_headroom(long peak, long suggested) =>
-        Assert.Equal(suggested, new KindPrediction(1, 0, 0, peak, peak).SuggestedMemoryBytes);
+    [InlineData(0, 10 + 1000)]
+    [InlineData(3, 2 * 1000)]
+    public void One_large_input_counts_with_its_size_also_when_the_campaign_runs_slower(int ended, int seconds)
+    {
+        Predictions learned = new(
+            new Dictionary<ActivityKind, KindPrediction>
+            {
+                [s_fit] = new(SizeModel.Of([new(1, Second), new(2, 2 * Second), new(400, 400 * Second)]), null),
+            },
+            1000);
+        int[] sizes = [2, 3, 5, 1000];
+        CampaignTrace trace = Submitted([.. sizes.Select(_ => new ActivityDefinition("fit", s_fit, []))])
+            .With(sizes.Select((size, i) => new TraceChange(Start, i, ActivityState.Queued) { InputBytes = size }))
+            .With(Enumerable.Range(0, ended).SelectMany(i => Ran(i, 2 * sizes[i])));
+
+        Assert.Equal(seconds, Math.Round((double)learned.EstimateEnd(trace)!.RemainingMicros / Second));
+    }
 
     private static Predictions Learned(int cores) => new(
         new Dictionary<ActivityKind, KindPrediction>
         {
-            [s_fit] = new(20, 10 * Second, 12 * Second, 0, 0),
-            [s_merge] = new(5, 3 * Second, 3 * Second, 0, 0),
+            [s_fit] = new(ScriptedCampaign.ModelOf(20, 10 * Second, 12 * Second), null),
+            [s_merge] = new(ScriptedCampaign.ModelOf(5, 3 * Second, 3 * Second), null),
         },
         cores * 1000);
 

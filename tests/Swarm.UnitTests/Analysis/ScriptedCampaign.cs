@@ -25,9 +25,22 @@ internal sealed class ScriptedCampaign
     /// <summary>The facts of the next results; null to read them from their messages.</summary>
     internal StatusFacts? Facts { get; set; }
 
+    /// <summary>The size of the inputs of the activities that become ready next.</summary>
+    internal long InputBytes { get; set; }
+
+    /// <summary>The ceilings of the activities that are added next.</summary>
+    internal RunLimits Ceiling { get; set; }
+
+    /// <summary>The automatic limits of the next results.</summary>
+    internal RunLimits Granted { get; set; }
+
     internal bool IsFromPegasus { get; init; }
 
     internal static long At(double seconds) => Start + (long)(seconds * Second);
+
+    /// <summary>Runs that are all alike, but for one.</summary>
+    internal static SizeModel ModelOf(int runs, long usual, long highest) =>
+        SizeModel.Of(Enumerable.Repeat(usual, runs - 1).Append(highest).Select(one => new SizeModel.Sample(0, one)))!;
 
     /// <summary>Adds an activity, whose kind is its name up to the first dash.</summary>
     internal int Add(string name, params int[] parents) => Add(name, Resources.OneCore, 0, parents);
@@ -38,6 +51,7 @@ internal sealed class ScriptedCampaign
         _activities.Add(new ActivityDefinition(name, new ActivityKind(kind, Plugin), parents)
         {
             Needs = needs,
+            Ceiling = Ceiling,
             TimeLimitMicros = limitSeconds * Second,
         });
         return _activities.Count - 1;
@@ -45,7 +59,8 @@ internal sealed class ScriptedCampaign
 
     internal int Mark(int activity, ActivityState state, ErrorCode code = ErrorCode.None, string? message = null)
     {
-        _changes.Add(new TraceChange(At(Now), activity, state) { Code = code, Message = message });
+        _changes.Add(
+            new TraceChange(At(Now), activity, state) { Code = code, Message = message, InputBytes = InputBytes });
         return activity;
     }
 
@@ -126,7 +141,11 @@ internal sealed class ScriptedCampaign
             Code = code,
             Message = message,
             Facts = Facts,
-            Figures = new RunFigures(RunMicros: (long)(seconds * Second)) { Usage = usage ?? ProgramUsage.None },
+            Figures = new RunFigures(RunMicros: (long)(seconds * Second))
+            {
+                Usage = usage ?? ProgramUsage.None,
+                Granted = Granted,
+            },
             OutputBytes = outputBytes,
         });
         return activity;
