@@ -25,6 +25,7 @@ internal static class PredictionBenchmark
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(
             1, cancellationToken, ("SWARM_ALIASES__0", "instrument"), ("SWARM_ALIASES__1", "hpc"),
             ("SWARM_ALIASES__2", "repository"));
+        await InputSizeBenchmark.RunAsync(swarm, report, cancellationToken);
         foreach ((string name, string[] runs) in s_campaigns)
         {
             PredictionErrors errors = new();
