@@ -144,6 +144,12 @@ internal sealed record Feature(string Name, string Description)
         activity => StorageSchemes.AreIn(activity)
             || activity.Expansion?.Bounds?.Data.Any(StorageSchemes.IsMarked) == true);
 
+    /// <summary>It needs protocol 24, because an older agent would give every attempt the declared limits.</summary>
+    internal static Feature AutomaticLimits { get; } = OfActivityOrBody(
+        "automatic-limits",
+        "automatic memory and time limits",
+        activity => activity.Automatic != Model.AutomaticLimits.None || activity.InPlaceBytes != 0);
+
     /// <summary>The features of an activity that need protocol 24.</summary>
     internal static IReadOnlyList<Feature> StartControls { get; } =
     [
@@ -249,6 +255,7 @@ internal sealed record Feature(string Name, string Description)
         FailureLimits,
         RaisedWalltimes,
         StorageCommands,
+        AutomaticLimits,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

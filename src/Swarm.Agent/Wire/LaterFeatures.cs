@@ -16,6 +16,7 @@ internal static class LaterFeatures
         .. Feature.StartControls.Select(feature => (feature, ProtocolVersion.StartControls)),
         (Feature.RaisedWalltimes, ProtocolVersion.RaisedWalltimes),
         (Feature.StorageCommands, ProtocolVersion.StorageCommands),
+        (Feature.AutomaticLimits, ProtocolVersion.InputSizes),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

@@ -194,6 +194,9 @@ public static class ProtocolVersion
     /// <summary>A reference can be a URL with any scheme, and its activity needs an agent that offers that.</summary>
     public const int StorageCommands = 24;
 
+    /// <summary>Estimates use the sizes of inputs and the runs that were killed, and limits can be automatic.</summary>
+    public const int InputSizes = 24;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 24;
 }
