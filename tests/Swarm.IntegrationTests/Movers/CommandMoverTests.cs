@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Agents;
-using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;

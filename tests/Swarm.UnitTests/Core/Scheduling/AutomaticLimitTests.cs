@@ -3,7 +3,6 @@ using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
-using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
