@@ -45,6 +45,7 @@ internal static class ScenarioList
         LearnedMemory(),
         SizedRunTime(),
         AutomaticMemory(),
+        OfferedSchemes(),
         EqualAgents(),
     ];
 
@@ -390,6 +391,30 @@ internal static class ScenarioList
     }
 
     private static ActivitySpec Undeclared(string name) => Task(name, 0) with { ExpectedTime = null };
+
+    // The fastest agent has no command for the scheme, and the second can only read it.
+    private static Scenario OfferedSchemes()
+    {
+        DataRef url = DataRef.Parse("url:root://host/x");
+        return new(
+            "storage-schemes",
+            [
+                Agent(1, speed: 4000),
+                Agent(1, speed: 2000) with { Plugins = ["noop", "root://(read-only)"] },
+                Agent(1) with { Plugins = ["noop", "root://"] },
+            ],
+            [
+                (0, Campaign("a", [Task("read", 4) with { Inputs = [ActivityInput.Of(url)] }])),
+                (10, Campaign("b", [Task("write", 4) with { Outputs = [url] }])),
+            ])
+        {
+            Expects =
+            [
+                ("a reader runs where the scheme is offered", runs => runs["read"].Agent == "agent-1"),
+                ("a writer runs where it can be uploaded to", runs => runs["write"].Agent == "agent-2"),
+            ],
+        };
+    }
 
     // Each reads a bundled file that is named after its size.
     private static ActivitySpec[] Sized(string name, params int[] mibs) =>
