@@ -10,7 +10,7 @@ namespace Swarm.Model;
 /// References have their own parser because <see cref="System.Uri"/> lowercases names and treats <c>B://file</c> as a
 /// host. A reference cannot escape its root: <c>..</c> is resolved where possible and rejected otherwise. A reference
 /// to a single file may end with its digest: <c>file:///x#sha256=…</c>. A URL whose scheme is not built in, and so
-/// could be an agent's name, is written <c>url:root://host/x</c>.
+/// could be an agent's name, is written <c>url:root://host//x</c>.
 /// </remarks>
 public abstract record DataRef
 {
@@ -89,7 +89,7 @@ public abstract record DataRef
         internal bool IsMarked => !StorageSchemes.IsBuiltIn(Scheme);
 
         /// <summary>Its text for other programs, without the mark.</summary>
-        internal string Url => $"{Scheme}://{Rest}{DigestSuffix}";
+        internal string Url => StorageSchemes.Spell(Scheme, Rest) + DigestSuffix;
 
         /// <inheritdoc/>
         public override string ToString() => IsMarked ? StorageSchemes.Mark + Url : Url;

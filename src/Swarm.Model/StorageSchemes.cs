@@ -64,6 +64,11 @@ internal static class StorageSchemes
             : throw new FormatException($"'{Printable.Of(shown)}' names no file");
     }
 
+    /// <summary>A URL as its tools take it. XRootD's path is relative unless two slashes follow the host.</summary>
+    internal static string Spell(string scheme, string rest) =>
+        scheme is "root" or "roots" && rest.Split('/', 2) is [var host, var path]
+            ? $"{scheme}://{host}//{path.TrimStart('/')}" : $"{scheme}://{rest}";
+
     /// <summary>Whether the text of a reference is such a URL.</summary>
     internal static bool IsMarked(string text) =>
         text.StartsWith(Mark, StringComparison.Ordinal) && text.Contains("://", StringComparison.Ordinal);

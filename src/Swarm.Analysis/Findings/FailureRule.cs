@@ -106,7 +106,8 @@ internal sealed record FailureRule(
         "tls", "a TLS certificate was rejected", "Install the site's CA certificate on the agent, and check its clock");
 
     internal static readonly FailureRule Credentials = new(
-        "access-denied", "a service refused access", "Renew the credentials or the signed URL");
+        "access-denied", "a service refused access",
+        "Check that you may read or write there, and that the credentials or the signed URL have not expired");
 
     internal static readonly FailureRule Temporary = new(
         "temporary-failure", "the program reported a temporary failure", "Allow retries with .Retry(3)");
@@ -145,7 +146,7 @@ internal sealed record FailureRule(
         "Check whether the source changed; then restore it or update the digest");
 
     internal static readonly FailureRule Transfer = new(
-        "transfer-failed", "a transfer failed", "Check the source and the network path to it");
+        "transfer-failed", "a transfer failed", "Check the source or the destination, and the network path to it");
 
     internal static readonly FailureRule NotAllowed = new(
         "not-allowed", "the operation is not allowed", "Ask the agent's operator for the permission");

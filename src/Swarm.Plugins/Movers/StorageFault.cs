@@ -12,7 +12,7 @@ internal enum StorageFault
     /// <summary>The server has no such file.</summary>
     Missing,
 
-    /// <summary>The server refuses the credentials, or the client does not trust the server.</summary>
+    /// <summary>The server refuses the credentials or the request, or the client does not trust the server.</summary>
     Refused,
 
     /// <summary>The server does not answer.</summary>

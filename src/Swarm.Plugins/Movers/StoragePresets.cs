@@ -18,7 +18,6 @@ internal static partial class StoragePresets
         List = ["xrdfs", "{scheme}://{host}", "ls", "-l", "{path}"],
         Parse = StorageListing.OfXrdfs,
         Classify = ClassifyXrootd,
-        Address = url => $"{url.Scheme}://{url.Host}/{url.Path}",
 
         // By default the client reconnects for ten minutes, and takes a file *.meta4 for a list of other URLs.
         Variables = (_, _) => ["XRD_CONNECTIONRETRY=1", "XRD_CONNECTIONWINDOW=20", "XRD_METALINKPROCESSING=0"],
@@ -159,7 +158,7 @@ internal static partial class StoragePresets
         {
             (0, _) => StorageFault.None,
             (3 or 4, _) => StorageFault.Missing,
-            (_, "401" or "403") => StorageFault.Refused,
+            (_, "401" or "403" or "405") => StorageFault.Refused,
             (_, "429" or "502" or "503" or "504" or "507") => StorageFault.Busy,
             (5, _) => StorageFault.Down,
             _ when result.ErrorTail.Contains("x509: ", StringComparison.Ordinal) => StorageFault.Refused,

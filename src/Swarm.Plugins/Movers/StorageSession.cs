@@ -156,7 +156,8 @@ internal sealed class StorageSession(StorageTool tool, IReadOnlyDictionary<strin
         (ErrorCode code, string remedy) = fault switch
         {
             StorageFault.Missing => (ErrorCode.InputMissing, "check the path"),
-            StorageFault.Refused => (ErrorCode.PeerRefused, "access is denied: see movers.commandCredentials"),
+            StorageFault.Refused =>
+                (ErrorCode.PeerRefused, "access is denied: check the permissions there, and movers.commandCredentials"),
             StorageFault.Down => (ErrorCode.PeerUnreachable, "the server does not answer"),
             StorageFault.Busy => (ErrorCode.PeerUnreachable, "the server is busy or full"),
             _ => (ErrorCode.TransferFailed, "the transfer failed"),

@@ -16,7 +16,7 @@ internal sealed partial record StorageUrl(string Scheme, string Host, string Pat
     internal string Shown => $"'{Printable.Of(ToString())}'";
 
     /// <summary>The URL with a percent-encoded path.</summary>
-    internal string Escaped => $"{Scheme}://{Host}{string.Join('/', Path.Split('/').Select(Uri.EscapeDataString))}";
+    internal string Escaped => $"{this with { Path = string.Join('/', Path.Split('/').Select(Uri.EscapeDataString)) }}";
 
     [GeneratedRegex(@"^(?:(?:\w[\w.-]*@)?(?:\w[\w.-]*|\[[0-9a-fA-F:.]+\])(?::[0-9]{1,5})?)?\z")]
     private static partial Regex HostForm { get; }
@@ -52,5 +52,5 @@ internal sealed partial record StorageUrl(string Scheme, string Host, string Pat
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{Scheme}://{Host}{Path}";
+    public override string ToString() => StorageSchemes.Spell(Scheme, Host + Path);
 }

@@ -56,6 +56,8 @@ public sealed class StorageCommandTests
     [InlineData("rclone", "gs", "bucket/a b", "rclone|copyto|:gcs,bucket_policy_only=true:bucket/a b|/f")]
     [InlineData("rclone", "davs", "h/-{file}", "rclone|copyto|:webdav,url='https://h':-{file}|/f")]
     [InlineData("pelican", "osdf", "/a b", "pelican|object|get|osdf:///a%20b|/f")]
+    [InlineData("xrdcp", "root", "h/a b", "xrdcp|--nopbar|--force|root://h//a b|/f")]
+    [InlineData("gfal-copy", "root", "h/a b", "gfal-copy|-t|2592000|-T|2592000|--force|root://h//a%20b|file:///f")]
     [InlineData("iget", "irods", "/-zone/a", "iget|-f|/-zone/a|/f")]
     public void A_URL_is_one_argument(string preset, string scheme, string rest, string command)
     {
@@ -80,6 +82,15 @@ public sealed class StorageCommandTests
         entries.Split(','),
         StoragePresets.Find(preset)!.Parse(text, new StorageUrl("x", "", "/z/d"), s_now)
             .Select(one => one.IsFolder ? $"{one.Name}/" : $"{one.Name}={one.SizeBytes}"));
+
+    [Theory]
+    [InlineData("403 Forbidden", true)]
+    [InlineData("405 Method Not Allowed", true)]
+    [InlineData("503 Service Unavailable", false)]
+    public void An_upload_that_WebDAV_forbids_is_not_repeated(string status, bool isRefused) => Assert.Equal(
+        isRefused ? StorageFault.Refused : StorageFault.Busy,
+        StoragePresets.Find("rclone")!.Classify(
+            new ProcessResult(ProcessEnd.Exited, 1, "", $"ERROR : one.txt: Failed to copy: {status}")));
 
     [Fact]
     public void No_preset_skips_a_line_that_it_cannot_read() => Assert.All(

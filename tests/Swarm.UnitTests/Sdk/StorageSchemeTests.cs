@@ -17,7 +17,7 @@ public sealed class StorageSchemeTests
         Assert.Equal(new DataRef.At(new Placement("root"), "host/x", false), DataRef.Parse("root://host//x"));
 
     [Theory]
-    [InlineData("url:ROOT://host:1094//a/./b/", "url:root://host:1094/a/b")]
+    [InlineData("url:ROOT://host:1094//a/./b/", "url:root://host:1094//a/b")]
     [InlineData("url:osdf:///a/b c", "url:osdf:///a/b c")]
     [InlineData("url:gs://bucket/", "url:gs://bucket")]
     public void A_marked_URL_has_one_form(string text, string stored)
@@ -60,9 +60,9 @@ public sealed class StorageSchemeTests
 
         ActivitySpec step = graph.Activities[0];
         Assert.Equal(
-            ["url:root://h/a", "url:tape://h/b", "gs://h/c", "dav://h/d", "url:gs://h/e", "other://h/f"],
+            ["url:root://h//a", "url:tape://h/b", "gs://h/c", "dav://h/d", "url:gs://h/e", "other://h/f"],
             step.Inputs.Select(input => $"{input.Ref}"));
-        Assert.Equal(["cat", "url:root://h/a", "--in=url:tape://h/b", "gs://h/c", "url:gs://h/e"], step.Arguments);
+        Assert.Equal(["cat", "url:root://h//a", "--in=url:tape://h/b", "gs://h/c", "url:gs://h/e"], step.Arguments);
         Assert.Equal(("url:davs://h/out", Placement.Anywhere), ($"{step.Outputs[0]}", step.Placement));
         Assert.Equal([step.Inputs[0].Ref], graph.Settings.KeptAtSite);
     }
@@ -102,7 +102,7 @@ public sealed class StorageSchemeTests
 
         ActivitySpec step = UrlResolver.Within(new() { Data = ["url:root://h"] }, []).Resolve(body).Activities[0];
 
-        Assert.Equal("url:root://h/a davs://h/b", $"{step.Inputs[0].Ref} {step.Outputs[0]}");
+        Assert.Equal("url:root://h//a davs://h/b", $"{step.Inputs[0].Ref} {step.Outputs[0]}");
     }
 
     [Theory]

@@ -154,7 +154,7 @@ public sealed class PegasusPlanningTests : IDisposable
             CampaignCodec.Decode(CampaignCodec.Encode(_folder.Import(ReadsIn))).Activities[0].Inputs[0];
 
         Assert.Equal(
-            ["https://b/in", "url:root://a/in", "url:osdf:///c/in"],
+            ["https://b/in", "url:root://a//in", "url:osdf:///c/in"],
             input.Mirrors.Prepend(input.Ref).Select(one => $"{one}"));
     }
 
