@@ -312,8 +312,9 @@ internal sealed class DataFabric : IAsyncDisposable
             return null;
         }
 
-        RemoteOutcome outcome =
-            await _remote.FetchAsync(url, order.Activity.Campaign.Text, MoverCatalog.OwnerOf(order), cancellationToken);
+        RemoteOutcome outcome = await _remote.FetchAsync(
+            url with { Digest = at.Digest }, order.Activity.Campaign.Text, MoverCatalog.OwnerOf(order),
+            cancellationToken);
         RemoteInputs.RequireFetched(outcome);
         return outcome.Files;
     }

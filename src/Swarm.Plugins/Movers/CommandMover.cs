@@ -64,8 +64,68 @@ internal sealed class CommandMover(
     public TimeSpan CostOf(int files) => s_fileCost * (files + 1);
 
     /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
-        DataRef.Uri remote, CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<RemoteFile>> ListAsync(DataRef.Uri remote, CancellationToken cancellationToken) =>
+        ListAsync(remote, enters: _ => true, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken)
+    {
+        (StorageUrl root, StorageSession session) = Open(move.Remote);
+        ParallelOptions parallel = new()
+        {
+            MaxDegreeOfParallelism = move.MaxBytesPerSecond > 0 ? 1 : ParallelDownloads,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForEachAsync(
+            move.Files.Where(file => file.Version.Length == 0 || !File.Exists(move.PathOf(file))
+                || new FileInfo(move.PathOf(file)).Length != file.SizeBytes),
+            parallel,
+            async (file, token) => await DownloadAsync(session, root.Below(file.Path), move, file, token));
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken)
+    {
+        (StorageUrl root, StorageSession session) = Open(move.Remote);
+        IReadOnlyList<RemoteFile> existing = [];
+        try
+        {
+            // The rest of a shared destination may be huge, or unreadable.
+            HashSet<string> written = [.. move.Files.SelectMany(file => StorageUpload.FoldersAbove(file.Path))];
+            existing = Tool.List.Count == 0 ? [] : await ListAsync(move.Remote, written.Contains, cancellationToken);
+        }
+        catch (SwarmException absent) when (absent.Code == ErrorCode.InputMissing)
+        {
+            // The destination is new.
+        }
+
+        await new StorageUpload(Tool, session, move)
+            .RunAsync(root, [.. existing.Select(file => file.Path)], cancellationToken);
+    }
+
+    // Names that begin with ".swarm-" are reserved, and include the uploads in progress.
+    private static bool IsSkipped(StorageListing.Entry entry) =>
+        entry is { Name: "." or ".." } or { Name: "", IsFolder: true }
+        || entry.Name.Split('/').Any(name => name == ".swarm" || name.StartsWith(".swarm-", StringComparison.Ordinal));
+
+    private static long ProgressIn(string folder)
+    {
+        try
+        {
+            // A command with several streams writes into a file that has its final size already.
+            return new DirectoryInfo(folder).EnumerateFiles()
+                .Aggregate(0L, (sum, file) => unchecked(sum + file.Length + file.LastWriteTimeUtc.Ticks));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // A file was renamed meanwhile.
+            return -1;
+        }
+    }
+
+    // A folder that it does not enter is listed by its path and a slash.
+    private async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
+        DataRef.Uri remote, Func<string, bool> enters, CancellationToken cancellationToken)
     {
         (StorageUrl root, StorageSession session) = Open(remote);
         if (Tool.List.Count == 0)
@@ -97,72 +157,18 @@ internal sealed class CommandMover(
                     continue;
                 }
 
-                if (entry.IsFolder)
+                if (entry.IsFolder && enters(path))
                 {
                     folders.Push(path);
                 }
                 else
                 {
-                    files.Add(new RemoteFile(path, entry.SizeBytes) { Version = entry.Version });
+                    files.Add(new(entry.IsFolder ? $"{path}/" : path, entry.SizeBytes) { Version = entry.Version });
                 }
             }
         }
 
         return files;
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken)
-    {
-        (StorageUrl root, StorageSession session) = Open(move.Remote);
-        ParallelOptions parallel = new()
-        {
-            MaxDegreeOfParallelism = move.MaxBytesPerSecond > 0 ? 1 : ParallelDownloads,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(
-            move.Files.Where(file => file.Version.Length == 0 || !File.Exists(move.PathOf(file))
-                || new FileInfo(move.PathOf(file)).Length != file.SizeBytes),
-            parallel,
-            async (file, token) => await DownloadAsync(session, root.Below(file.Path), move, file, token));
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken)
-    {
-        (StorageUrl root, StorageSession session) = Open(move.Remote);
-        IReadOnlyList<RemoteFile> existing = [];
-        try
-        {
-            existing = Tool.List.Count == 0 ? [] : await ListAsync(move.Remote, cancellationToken);
-        }
-        catch (SwarmException absent) when (absent.Code == ErrorCode.InputMissing)
-        {
-            // The destination is new.
-        }
-
-        await new StorageUpload(Tool, session, move)
-            .RunAsync(root, [.. existing.Select(file => file.Path)], cancellationToken);
-    }
-
-    // Names that begin with ".swarm-" are reserved, and include the uploads in progress.
-    private static bool IsSkipped(StorageListing.Entry entry) =>
-        entry is { Name: "." or ".." } or { Name: "", IsFolder: true }
-        || entry.Name.Split('/').Any(name => name == ".swarm" || name.StartsWith(".swarm-", StringComparison.Ordinal));
-
-    private static long ProgressIn(string folder)
-    {
-        try
-        {
-            // A command with several streams writes into a file that has its final size already.
-            return new DirectoryInfo(folder).EnumerateFiles()
-                .Aggregate(0L, (sum, file) => unchecked(sum + file.Length + file.LastWriteTimeUtc.Ticks));
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // A file was renamed meanwhile.
-            return -1;
-        }
     }
 
     private (StorageUrl Url, StorageSession Session) Open(DataRef.Uri remote)

@@ -12,7 +12,7 @@ internal sealed class StorageUpload(StorageTool tool, StorageSession session, Mo
     private static readonly TimeSpan s_maxUpload = TimeSpan.FromDays(30);
 
     /// <param name="root">The output's URL.</param>
-    /// <param name="existing">The paths of the files that are at or below that URL already.</param>
+    /// <param name="existing">The paths of what is there already. That of a folder ends in a slash.</param>
     /// <param name="cancellationToken">Stops the upload.</param>
     /// <exception cref="SwarmException">It failed.</exception>
     internal async Task RunAsync(StorageUrl root, HashSet<string> existing, CancellationToken cancellationToken)
@@ -44,7 +44,8 @@ internal sealed class StorageUpload(StorageTool tool, StorageSession session, Mo
         }
     }
 
-    private static IEnumerable<string> FoldersAbove(string path)
+    /// <summary>The folders that contain a path, up to the empty one.</summary>
+    internal static IEnumerable<string> FoldersAbove(string path)
     {
         while (path.Length > 0)
         {

@@ -213,6 +213,7 @@ public sealed class CommandMoverTests : TestWithPrograms
         await site.Succeed(Order("grep 1st one", "one"));
         host.Write("one", "2nd");
         await site.Succeed(Order("grep 1st one", "one"));
+        await site.Succeed(Order("grep 2nd one", $"one#sha256={Digest.Of("2nd"u8)}"));
         host.Write("one", "3rd", year: 2021);
         await site.Succeed(Order("grep 3rd one", "one"));
 
@@ -229,6 +230,11 @@ public sealed class CommandMoverTests : TestWithPrograms
         await RefusesAsync(Moves.Of(host.Ref("one"), _files.Path, new RemoteFile("file", -1)), "is a file");
         await mover.ForOwner(s_ann).SendAsync(onFolder with { Remote = Moves.Place(host.Ref("slow")) });
         Assert.Equal(("two ", "x"), (host.Read("in/deep/.2"), host.Read("slow")));
+
+        // An upload looks only into the folders that it writes to. No command could list this one.
+        host.Write("shared/other*/a", "theirs");
+        await mover.ForOwner(s_ann).SendAsync(Moves.Of(host.Ref("shared"), _files.Path, new RemoteFile("file", -1)));
+        Assert.Equal(("x", "theirs"), (host.Read("shared/file"), host.Read("shared/other*/a")));
 
         async Task RefusesAsync(MoveRequest move, string reason)
         {

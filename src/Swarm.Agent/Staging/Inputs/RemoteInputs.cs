@@ -39,8 +39,7 @@ internal sealed class RemoteInputs(
         }
 
         await travel.BeginAsync();
-        RemoteOutcome outcome = await remote.FetchAsync(
-            reference with { Digest = null }, _campaign, _owner, cancellationToken);
+        RemoteOutcome outcome = await remote.FetchAsync(reference, _campaign, _owner, cancellationToken);
         travel.Add(outcome.Moved.Claim());
         RequireFetched(outcome);
         grants.Add(order.Owner, outcome.Files.Select(file => file.Digest));

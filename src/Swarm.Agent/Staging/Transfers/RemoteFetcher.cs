@@ -50,8 +50,9 @@ internal sealed class RemoteFetcher(
         {
             try
             {
-                RemoteTransfer transfer = new(mover, location, store, _versions, logger)
+                RemoteTransfer transfer = new(mover, location with { Digest = null }, store, _versions, logger)
                 {
+                    Expected = location.Digest,
                     Flow = flow,
                     Servers = servers,
                     Scope = scope,

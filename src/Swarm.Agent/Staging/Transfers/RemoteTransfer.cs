@@ -42,6 +42,9 @@ internal sealed class RemoteTransfer(
     /// <summary>The contents that were downloaded with an owner's credentials.</summary>
     internal required ProtectedContent Protected { get; init; }
 
+    /// <summary>The digest that the campaign names. A cached file with another one is downloaded again.</summary>
+    internal Digest? Expected { get; init; }
+
     /// <summary>The bandwidth limit; 0 for none.</summary>
     internal long MaxBytesPerSecond { get; init; }
 
@@ -56,8 +59,8 @@ internal sealed class RemoteTransfer(
         using ContentPins.Scope pins = store.BeginPinScope();
         foreach (RemoteFile file in files)
         {
-            if (versions.Find(Scope + location, file) is { } digest && Protected.Allows(digest, Scope)
-                && HeldBytes(pins, digest) is { } sizeBytes)
+            if (versions.Find(Scope + location, file) is { } digest && (Expected ?? digest) == digest
+                && Protected.Allows(digest, Scope) && HeldBytes(pins, digest) is { } sizeBytes)
             {
                 _stored[file.Path] = new OutputFile(file.Path, sizeBytes, digest, file.Executable);
             }
