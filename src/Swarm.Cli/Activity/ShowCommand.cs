@@ -63,6 +63,7 @@ internal static class ShowCommand
             .Field("stagingMicros", "staging", Cell.Of(summary.Staging))
             .Field("stagedBytes", "staged", Cell.Bytes(summary.StagedBytes))
             .Field("ranMicros", "ran", Cell.Of(summary.Ran))
+            .Field("storingMicros", "storing", Cell.Of(summary.Storing))
             .Field("cpuMicros", "CPU time", Cell.Of(TimeSpan.FromMicroseconds(summary.Usage.CpuMicros)))
             .Field("peakMemoryBytes", "memory", Cell.Bytes(summary.Usage.PeakMemoryBytes))
             .Field("readBytes", "read", Cell.Bytes(summary.Usage.ReadBytes))

@@ -193,10 +193,16 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         int shown = IsSummary ? MaxOutputs : files.Length;
         bool hasDigests = ShowsDigests && files.Length <= shown;
         IEnumerable<string> lines = files.Take(shown).Select(file =>
-            $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)}{places.Describe(file)}"
-            + (hasDigests ? $", SHA-256 {file.File.Digest})" : ")"));
+            $"{Printable.Of(UrlOf(file) ?? file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)}"
+            + places.Describe(file) + (hasDigests ? $", SHA-256 {file.File.Digest})" : ")"));
         return files.Length > shown ? [.. lines, $"and more: swarm data ls {id}{context.AgentFlag}"] : [.. lines];
     }
+
+    // The path of an uploaded file is only that of the agent's copy.
+    private static string? UrlOf(PublishedFile file) =>
+        StorageSchemes.IsMarked(file.Reference) ? file.Reference[StorageSchemes.Mark.Length..]
+        : file.Reference.Split("://") is [var scheme, _, ..] && StorageSchemes.IsBuiltIn(scheme)
+            ? DataRef.Redact(file.Reference) : null;
 
     // Empty if the agent is too old for lists, or the caller does not own the campaign.
     private async Task<IReadOnlyList<ActivitySummary>> ListAsync(

@@ -18,6 +18,9 @@ public sealed record ActivitySummary(
     int Index, string Name, string Plugin, ActivityState State, int Attempt, string Agent, ErrorCode Code,
     string Message, TimeSpan Waited, TimeSpan Staging, TimeSpan Ran, long StagedBytes, IReadOnlyList<int> Parents)
 {
+    /// <summary>The time from the program's end until its outputs were stored and uploaded.</summary>
+    internal TimeSpan Storing { get; init; }
+
     /// <summary>The resource usage of the latest finished attempt.</summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
 

@@ -48,6 +48,7 @@ internal static class CampaignMapper
         wire.Index, wire.Name, wire.Plugin, Of(wire.State), wire.Attempt, wire.Agent, Of(wire.Code), wire.Message,
         Span(wire.WaitedMicros), Span(wire.StagingMicros), Span(wire.RanMicros), wire.StagedBytes, [.. wire.Parents])
     {
+        Storing = Span(wire.StoringMicros),
         Usage = ModelCodec.Decode(wire.Usage),
         IsReused = wire.Reused,
         IsExcused = wire.Excused,

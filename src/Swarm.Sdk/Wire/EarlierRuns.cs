@@ -88,8 +88,8 @@ internal static class EarlierRuns
 
         return stale.Count == 0 ? [] :
         [
-            $"an earlier run published {Named(stale)}, which this run neither replaced nor removed; delete what is "
-                + "stale",
+            $"an earlier run published {Named(stale)}, which this run neither replaced nor removed; delete what you "
+                + "no longer need",
         ];
     }
 

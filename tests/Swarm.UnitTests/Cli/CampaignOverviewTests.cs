@@ -35,6 +35,28 @@ public sealed class CampaignOverviewTests
         Assert.Matches($@"canceled\W+{Why}", line.Output);
     }
 
+    [Theory]
+    [InlineData("url:root://host//out/a", "root://host//out/a")]
+    [InlineData("s3://bucket/a", "s3://bucket/a")]
+    [InlineData("archive://a", "/data/a")]
+    public async Task An_uploaded_output_is_listed_by_its_URL(string reference, string shown)
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        V1.OutputFile file = Swarm.Protocol.ModelCodec.Encode(new OutputFile("a", 1, Digest.Of([]), false));
+        agent.Campaign = new V1.ShowCampaignReply
+        {
+            Summary = new() { Id = "c1", State = V1.ActivityState.Completed, Activities = 1, Completed = 1 },
+            Activities = { Activity(0, "send", "") },
+            Published =
+                { new V1.PublishedOutput { Agent = "hpc", Reference = reference, Path = "/data/a", File = file } },
+        };
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        await line.RunAsync("campaign", "show", "c1");
+
+        Assert.Contains($"  {shown}  (1 B", line.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_long_campaign_ends_with_groups_each_failure_once_and_the_fetch_command()
     {

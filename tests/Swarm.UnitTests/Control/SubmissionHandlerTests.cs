@@ -13,7 +13,8 @@ public sealed class SubmissionHandlerTests
     [InlineData("solo://file", null)]
     [InlineData("SOLO://file", "no agent in the swarm matches 'SOLO'; names are case-sensitive: did you mean 'solo'?")]
     [InlineData("sloo://file", "no agent in the swarm matches 'sloo'; did you mean 'solo'?")]
-    [InlineData("elsewhere://file", "no agent in the swarm matches 'elsewhere'")]
+    [InlineData("tape://file", "no agent in the swarm matches 'tape'; if tape:// is external storage, add its "
+        + "commands to an agent's movers.commands")]
     public void An_input_on_an_unknown_agent_is_refused_with_a_suggestion(
         string reference, string? problem)
     {

@@ -70,6 +70,7 @@ internal static class SummaryMapper
             WaitedMicros = waited ? Math.Max(0, began - activity.ReadyMicros - figures.StagingMicros) : 0,
             StagingMicros = figures.StagingMicros,
             RanMicros = figures.RunMicros,
+            StoringMicros = figures.KeepMicros,
             StagedBytes = figures.StagedBytes,
             Usage = ModelCodec.Encode(figures.Usage),
             Reused = figures.IsReused,

@@ -111,7 +111,7 @@ internal static class Unplaceable
             : placed.Length == 0 && members.Any(
                 one => one.Capabilities.Workers?.Shapes.Any(shape => shape.Group == spec.Placement.Agent) == true)
                 ? $"; did you mean 'group:{spec.Placement.Agent}'?"
-            : placed.Length == 0 ? Hint(spec.Placement, queries)
+            : placed.Length == 0 ? Hint(spec.Placement, spec, queries)
             : placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
                 ? (placed.Any(Fits) ? "" : BatchSystems.Include(spec.Plugin) ? RaiseBatchLimits
                     : "; ask for less in .Needs(…), or override it in a profile (--profile)")
@@ -160,12 +160,19 @@ internal static class Unplaceable
 
         string reads = $"it reads '{Printable.Of(lost.ToString(), 100)}', but ";
         return lost.Place.Site is { } site ? reads + DescribeUnknown(site, queries.Sites)
-            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place, queries)}";
+            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place, spec, queries)}";
     }
 
     private static string DescribeUnknown(string site, SiteQueries sites) =>
         $"no site '{site}' is linked ('swarm site list' shows the links)"
         + Hint(site, [.. sites.Links.Select(link => link.Site)]);
+
+    // A URL whose scheme no agent offers looks like a path at an agent of that name.
+    private static string Hint(Placement place, ActivitySpec spec, CoreQueries queries) =>
+        Hint(place, queries) is not "" and var hint ? hint
+        : place.Agent is { } word && spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs)
+            .Any(reference => reference is DataRef.At at && at.Place == place)
+            ? $"; if {word}:// is external storage, add its commands to an agent's movers.commands" : "";
 
     private static string Hint(Placement place, CoreQueries queries) =>
         SourceAgents.AbsentAt(place, queries).ToArray() is not [var absent, ..] ? Hint(place, queries.View.Members)
