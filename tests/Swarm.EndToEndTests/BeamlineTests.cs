@@ -10,6 +10,9 @@ public sealed class BeamlineTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);
 
+    // The first script builds the tool, and the second is given that build.
+    private static string? s_tool;
+
     [RequiresTool("nats-server")]
     public async Task The_scan_is_steered_by_its_results_and_survives_the_loss_of_an_edge_agent()
     {
@@ -61,9 +64,11 @@ public sealed class BeamlineTests
             [Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "run.sh"), .. arguments],
             [
                 .. home.Variables, .. TestPrograms.BuildVariables, new("RUN_HOME", home.File("example")),
-                new("SWARM", Path.Combine(SwarmBinary.Folder, "swarm")),
+                new("SWARM", Path.Combine(SwarmBinary.Folder, "swarm")), new("BEAMLINE", s_tool),
             ]);
-        return (await run.WaitAsync(s_limit)).AssertSuccess();
+        CommandResult result = (await run.WaitAsync(s_limit)).AssertSuccess();
+        s_tool = Path.Combine(SwarmBinary.Repository, "artifacts", "beamline", "beamline");
+        return result;
     }
 
     private static string[][] Table(TestHome home, string name) =>

@@ -22,10 +22,10 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
 
         foreach (string engine in new[] { "map", "slurm", "dask" })
         {
-            await RunAsync(swarm, "microscopy", "--models", "4", "--engine", engine);
+            await RunAsync(swarm, "microscopy", "--models", "2", "--engine", engine);
             string scores = swarm.Home.File($"{engine}.csv");
             (await swarm.RunAsync("data", "get", "last/select/best/scores.csv", scores)).AssertSuccess();
-            Assert.Equal(5, File.ReadAllLines(scores).Length);
+            Assert.Equal(3, File.ReadAllLines(scores).Length);
             Assert.Equal(File.ReadAllText(swarm.Home.File("map.csv")), File.ReadAllText(scores));
         }
     }

@@ -78,7 +78,8 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         "convert")]
     public async Task The_campaign_completes_although_the_founder_is_killed()
     {
-        await using ChildProgram demo = Start("--kill-founder");
+        // The kill follows the first model, so the others, the selection and the publication come after it.
+        await using ChildProgram demo = Start("--kill-founder", "--models", "6");
 
         CommandResult end = (await demo.WaitAsync(s_limit)).AssertSuccess();
 
