@@ -14,7 +14,7 @@ public sealed class InstalledManualTests(SourceBuild build, Packages packed) : I
     {
         await using TestHome user = new();
         await using ZipArchive tool = await ZipFile.OpenReadAsync($"{packed.Feed}/Swarm.Cli.{packed.Version}.nupkg");
-        (await build.RunAsync(user, ["tar", "-xzf", packed.Tarball, "--strip-components=1"])).AssertSuccess();
+        await build.UnpackAsync(packed.Tarball, user);
 
         foreach (string file in new[] { "manual/authors/writing.md", "Swarm.Sdk.xml", "Swarm.Model.xml" })
         {

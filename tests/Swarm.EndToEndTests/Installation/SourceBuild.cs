@@ -76,6 +76,19 @@ public sealed class SourceBuild : IAsyncLifetime
 
     public async ValueTask DisposeAsync() => await Home.DisposeAsync();
 
+    /// <summary>Gives a home the content of the tarball, which is unpacked only once.</summary>
+    internal async Task UnpackAsync(string tarball, TestHome host)
+    {
+        string unpacked = Home.File("tarball");
+        if (!Directory.Exists(unpacked))
+        {
+            Directory.CreateDirectory(unpacked);
+            await RunAsync(unpacked, "tar", "-xzf", tarball, "--strip-components=1");
+        }
+
+        await RunAsync(unpacked, ["cp", "-al", .. Directory.GetFileSystemEntries(unpacked), host.Folder]);
+    }
+
     /// <summary>A command that cannot see the checkout in which Swarm was built.</summary>
     internal static string[] WithoutSources(params string[] command) => Directory.Exists(GetCheckout())
         ? ["bwrap", "--dev-bind", "/", "/", "--tmpfs", GetCheckout(), .. command]

@@ -14,7 +14,7 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
     public async Task Its_agent_runs_campaigns_with_its_own_runtime_and_says_what_needs_dotnet()
     {
         await using TestHome host = new();
-        (await build.RunAsync(host, ["tar", "-xzf", packed.Tarball, "--strip-components=1"])).AssertSuccess();
+        await build.UnpackAsync(packed.Tarball, host);
         (await build.RunAsync(host, [host.File("share/swarm/install-nats.sh")])).AssertRefused(2, "--static FOLDER");
         Assert.Contains(
             "Apache", File.ReadAllText(host.File("lib/swarm/nats-server.LICENSE")), StringComparison.Ordinal);
@@ -62,7 +62,6 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
     public async Task Its_worker_is_native_and_no_program_needs_a_glibc_after_2_28()
     {
         const string Script = """
-            tar -xzf swarm.tgz --strip-components=1
             objdump -T lib/swarm/swarm lib/swarm/swarm-worker > symbols
             grep -o 'GLIBC_2[0-9.]*' symbols | cut -d. -f2 | sort -n | tail -1 > glibc
             bin/swarm agent start --detach --name bare --port 0 --accept-data-loss --set workers.only=true
@@ -73,7 +72,7 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
             readlink /proc/$!/exe > program
             """;
         await using TestHome host = new();
-        File.Copy(packed.Tarball, host.File("swarm.tgz"));
+        await build.UnpackAsync(packed.Tarball, host);
 
         (await build.RunAsync(host, SourceBuild.WithoutSources("sh", "-ec", Script, "sh", build.Campaigns)))
             .AssertSuccess();
