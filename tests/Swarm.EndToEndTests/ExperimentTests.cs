@@ -162,6 +162,7 @@ public sealed class ExperimentTests
             ListenAddress {hosts.Address(host)}
             HostKey {key}
             KexAlgorithms curve25519-sha256
+            Ciphers aes128-gcm@openssh.com
             AuthorizedKeysFile {key}.pub
             PidFile none
             PasswordAuthentication no

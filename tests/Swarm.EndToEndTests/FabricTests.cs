@@ -26,10 +26,12 @@ public sealed class FabricTests
         runpy.run_path(sys.argv[0])
         """;
 
-    // A copy of the command that loads the C library of Rocky 8, as do the copies that it deploys.
+    // A copy of the command that loads the C library of Rocky 8, as do the copies that it deploys. It lacks what
+    // this experiment does not use, because all three machines unpack it. ExperimentTests deploys the whole command.
     private const string Relink = """
         old=$(dirname "$1")
         cp -R "$2" "$3"
+        (cd "$3"; rm -rf refs sdk manual Microsoft.CodeAnalysis* OpenAI.dll ./*.pdb ./*.xml)
         for program in "$3/swarm" "$3/swarm-managed"; do
           [ ! -e "$program" ] || patchelf --set-interpreter "$old/ld-2.28.so" \
             --force-rpath --set-rpath "$old:$(cd -P "$old/../../../lib" && pwd)" "$program"

@@ -80,6 +80,7 @@ internal sealed class FabricSlice(TestHome home, NamespaceHosts hosts) : IAsyncD
             ListenAddress {address}
             HostKey {home.File("host_key")}
             KexAlgorithms curve25519-sha256
+            Ciphers aes128-gcm@openssh.com
             AuthorizedKeysFile {home.File(key)}.pub
             PidFile none
             PasswordAuthentication no
