@@ -125,6 +125,10 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         ["data/b.txt"] = "z\ny\n",
     };
 
+    // What the engines do by hand is the same for all tests, so only the first that needs a run makes it.
+    private static Dictionary<string, string>? s_sorted, s_counted;
+    private static byte[]? s_project;
+
     [RequiresTool("nats-server", "snakemake")]
     [Trait("Tier", "Full")]
     public async Task A_snakemake_project_that_was_run_and_edited_by_hand_with_its_results_folder_inside()
@@ -232,7 +236,22 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
 
     private static async Task RunAndEditByHandAsync(TestHome home, string folder)
     {
-        await RunByHandAsync(home, folder, s_snakemake, "snakemake", "--cores", "1");
+        string project = Directory.CreateDirectory(home.File(folder)).FullName;
+        string archive = home.File("project.tar");
+        if (s_project is null)
+        {
+            await RunByHandAsync(home, folder, s_snakemake, "snakemake", "--cores", "1");
+
+            // This format keeps the exact times, by which Snakemake decides.
+            await SystemTool.RunAsync("tar", "-C", project, "-cf", archive, "--format=pax", ".");
+            s_project = await File.ReadAllBytesAsync(archive);
+        }
+        else
+        {
+            await File.WriteAllBytesAsync(archive, s_project);
+            await SystemTool.RunAsync("tar", "-C", project, "-xf", archive);
+        }
+
         home.File($"{folder}/results/counts/a.n", "corrected\n");
         home.File($"{folder}/data/b.txt", "1\n2\n3\n");
         home.File($"{folder}/config/config.yaml", "title: lengths\nword: two\n");
@@ -309,8 +328,9 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         TestHome home = swarm.Home;
         await using ChildProgram? worker = await StartAsync(swarm, hasWorker);
         await RunAndEditByHandAsync(home, "count");
+        Write(home, "sort", s_cwl);
         Dictionary<string, string> sorted =
-            await RunByHandAsync(home, "sort", s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
+            s_sorted ??= await RunByHandAsync(home, "sort", s_cwl, "cwltool", "main.cwl", "jobs/job.yml");
         Directory.CreateDirectory(home.File("sort/unused"));
         Write(home, "odd", [new("Snakefile", OddRules)]);
 
@@ -326,7 +346,7 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
             await c.DispatchAsync();
             """, "--results", "out");
 
-        Dictionary<string, string> counted = await RunByHandAsync(
+        Dictionary<string, string> counted = s_counted ??= await RunByHandAsync(
             home, "count", [], "snakemake", "--cores", "1", "all", "--config", "title=other");
         Assert.Equal(new() { ["a.sorted"] = "1\n2\n", ["b.sorted"] = "y\nz\n" }, sorted);
         Assert.Equal(sorted, FilesIn(home.File("out/sort")));
