@@ -9,13 +9,38 @@ namespace Swarm.EndToEndTests;
 public sealed class ReplicaReplacementTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {
+    // The file of shell commands that run before each start of d's server.
+    private const string Fault = "fault";
+
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task A_new_server_whose_port_is_taken_fails_the_command_and_leaves_nothing_behind()
+    public async Task Each_failure_names_its_remedy_and_leaves_nothing_behind()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await ReplicateAsync(swarm);
+
+        await WithdrawsTheRequestIfTheNewAgentDiesAfterItsOfferAsync(swarm);
+        await FailsUntilThePortOfTheNewServerIsFreeAsync(swarm);
+        await NamesTheRemediesForAnEvictedReplicaAndALostMajorityAsync(swarm);
+    }
+
+    private static async Task WithdrawsTheRequestIfTheNewAgentDiesAfterItsOfferAsync(TestSwarm swarm)
+    {
+        swarm.Home.File(Fault, $"kill -9 {swarm["d"].ProcessId}; exit 1");
+
+        (await swarm.PoolAsync("a", "replace", "c", "d")).AssertRefused(78, "d or its server has stopped");
+
+        // It learns of the withdrawal before it would start its server.
+        swarm.Home.File(Fault, "exit 1");
+        await swarm["d"].StartAsync();
+        Assert.Empty(Directory.GetDirectories(swarm["d"].StateFolder, "replica-*"));
+        await swarm.WaitForCommonViewAsync("a", "b", "c", "d");
+    }
+
+    private static async Task FailsUntilThePortOfTheNewServerIsFreeAsync(TestSwarm swarm)
+    {
         using TcpListener taken = new(IPAddress.Loopback, 0);
         taken.Start();
-        await ReplicateAsync(swarm, $"set -- \"$@\" -p {((IPEndPoint)taken.LocalEndpoint).Port}");
+        swarm.Home.File(Fault, $"set -- \"$@\" -p {((IPEndPoint)taken.LocalEndpoint).Port}");
 
         CommandResult failed = await swarm.PoolAsync("a", "replace", "c", "d");
 
@@ -24,56 +49,36 @@ public sealed class ReplicaReplacementTests(TestPrograms programs, ITestOutputHe
             () => Directory.GetDirectories(swarm["d"].StateFolder, "replica-*").Length == 0,
             Replicas.Timeout,
             "the unused store is deleted");
-        swarm.Open("repaired");
+        swarm.Home.File(Fault, "");
         (await swarm.PoolAsync("a", "replace", "c", "d")).AssertSuccess();
         await swarm.WaitForCopiesAsync("a", "a", "b", "d");
     }
 
-    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task The_request_is_withdrawn_if_the_new_agent_dies_after_its_offer()
+    private static async Task NamesTheRemediesForAnEvictedReplicaAndALostMajorityAsync(TestSwarm swarm)
     {
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await ReplicateAsync(swarm, $"kill -9 $(cat '{swarm.Home.File("pid")}'); exit 1");
-        swarm.Home.File("pid", $"{swarm["d"].ProcessId}");
+        CommandResult evicted = (await swarm.Home.RunAsync("agent", "evict", "d", "--agent", "a")).AssertSuccess();
 
-        (await swarm.PoolAsync("a", "replace", "c", "d")).AssertRefused(78, "d or its server has stopped");
-
-        // It learns of the withdrawal before it would start its server.
-        swarm.Home.File("pid", "");
-        await swarm["d"].StartAsync();
-        Assert.Empty(Directory.GetDirectories(swarm["d"].StateFolder, "replica-*"));
-    }
-
-    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    public async Task An_evicted_replica_and_a_lost_majority_name_their_remedies()
-    {
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await ReplicateAsync(swarm, "true");
-
-        CommandResult evicted = (await swarm.Home.RunAsync("agent", "evict", "c", "--agent", "a")).AssertSuccess();
-
-        Assert.Contains("swarm pool replace c NEW", evicted.Error, StringComparison.Ordinal);
+        Assert.Contains("swarm pool replace d NEW", evicted.Error, StringComparison.Ordinal);
 
         // Its server stops, so the log may be unavailable until the others have failed over.
         await Until.HoldsAsync(
-            async () => (await swarm.PoolAsync("a", "status")).Output.Contains("c is evicted, but"),
+            async () => (await swarm.PoolAsync("a", "status")).Output.Contains("d is evicted, but"),
             Replicas.Timeout,
             "the status names the evicted replica");
 
-        await Task.WhenAll(swarm["b"].KillHostAsync(), swarm["c"].KillHostAsync());
+        await Task.WhenAll(swarm["b"].KillHostAsync(), swarm["d"].KillHostAsync());
 
-        (await swarm.PoolAsync("a", "replace", "c", "d")).AssertRefused(3, "swarm pool recover");
+        (await swarm.PoolAsync("a", "replace", "d", "c")).AssertRefused(3, "swarm pool recover");
         await swarm["a"].KillHostAsync();
         swarm["a"].Launch();
         await swarm["a"].WaitForLogAsync("swarm pool recover");
     }
 
-    // The shell command runs before each start of d's server, until the gate "repaired" is open.
-    private static async Task ReplicateAsync(TestSwarm swarm, string fault)
+    private static async Task ReplicateAsync(TestSwarm swarm)
     {
         string server = swarm.Home.File("faulty-nats", $"""
             #!/bin/sh
-            if [ "$1" = -c ] && [ ! -e '{swarm.Home.File("repaired")}' ]; then {fault}; fi
+            if [ "$1" = -c ]; then . '{swarm.Home.File(Fault, "")}'; fi
             exec '{Replicas.Server}' "$@"
             """);
         File.SetUnixFileMode(server, UnixFileMode.UserRead | UnixFileMode.UserExecute);

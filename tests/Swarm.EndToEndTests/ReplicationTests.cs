@@ -61,6 +61,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
         await swarm["b"].WaitForLogAsync("may enrol and renew agents");
         await swarm["c"].WaitForLogAsync("may enrol and renew agents");
+        await ReplicateRenewsTheGrantsOfCaDelegateAsync(swarm);
         string authority = swarm.Home.File("data/swarm/ca");
         string key = File.ReadAllLines(Path.Combine(authority, "authority.key"))[1];
         await EnrolAsync(swarm, "d", "--good-for", "120s", "--by", "a");
@@ -190,20 +191,8 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         Assert.Single((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
     }
 
-    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
-    [Trait("Tier", "Full")]
-    public async Task Replicate_renews_the_grants_that_replicas_got_from_ca_delegate()
+    private static async Task ReplicateRenewsTheGrantsOfCaDelegateAsync(TestSwarm swarm)
     {
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        (await swarm.Home.RunAsync("ca", "init")).AssertSuccess();
-        foreach (string name in s_replicas)
-        {
-            await EnrolAsync(swarm, name, name == "a" ? ["--issuer"] : []);
-            await swarm.AddWithFlagsAsync(name, [.. Replicas.Launch.Flags]);
-        }
-
-        await swarm.WaitForCommonViewAsync(s_replicas);
-        (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
         (await swarm.Home.RunAsync("ca", "delegate", "a", "--good-for", "40d")).AssertSuccess();
         (await swarm.Home.RunAsync("ca", "delegate", "b", "--good-for", "40d")).AssertSuccess();
 
