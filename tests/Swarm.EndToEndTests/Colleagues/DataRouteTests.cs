@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Swarm.Model;
@@ -40,6 +41,7 @@ public sealed class DataRouteTests
     private static readonly Digest s_uploaded = Digest.Of(Encoding.UTF8.GetBytes(s_upload));
     private static readonly Digest s_result = Digest.Of("bobs-result\n"u8);
 
+    private readonly ConcurrentDictionary<string, ChildProgram> _dashboards = [];
     private SharedFacility _facility = null!;
     private int _folders;
 
@@ -50,7 +52,7 @@ public sealed class DataRouteTests
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     public async Task Each_route_gives_a_secret_only_to_those_who_may_read_it()
     {
-        await using SharedFacility facility = _facility = await StartAsync();
+        await using SharedFacility facility = _facility = await StartAsync("bob");
         await using ChildProgram worker = await AddPlacesAsync();
         string nonce = await AddSecretsAsync();
         string server = $"http://127.0.0.1:{LoopbackPort.Reserve()}/";
@@ -204,7 +206,9 @@ public sealed class DataRouteTests
 
     private Func<string, Task<string>> Page(string path) => async user =>
     {
-        await using ChildProgram dashboard = _facility[user].Start(["dashboard", "--no-browser", "-o", "quiet"]);
+        // It ends with its home.
+        ChildProgram dashboard =
+            _dashboards.GetOrAdd(user, _ => _facility[user].Start(["dashboard", "--no-browser", "-o", "quiet"]));
         await Until.HoldsAsync(() => dashboard.Output.Count > 0, s_limit, "the dashboard's URL");
         Uri start = new(dashboard.Output[0]);
         using HttpClient browser = new();

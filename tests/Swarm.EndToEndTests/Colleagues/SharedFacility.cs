@@ -3,8 +3,8 @@ using Swarm.Sdk;
 namespace Swarm.EndToEndTests.Colleagues;
 
 /// <summary>
-/// A swarm of <c>swarm init</c> with the default rules: the operator's host <c>store</c>, and the colleagues
-/// <c>ann</c> and <c>bob</c>, each with a home of their own.
+/// A swarm of <c>swarm init</c> with the default rules: the operator's host <c>store</c>, and the colleague
+/// <c>ann</c> and any others, each with a home of their own.
 /// </summary>
 internal sealed class SharedFacility : IAsyncDisposable
 {
@@ -30,13 +30,13 @@ internal sealed class SharedFacility : IAsyncDisposable
 
     internal string Root => this[Operator].File("root");
 
-    internal static async Task<SharedFacility> StartAsync()
+    internal static async Task<SharedFacility> StartAsync(params string[] others)
     {
         SharedFacility facility = new();
         try
         {
             await facility.FoundAsync(Operator, "store");
-            await Task.WhenAll(facility.JoinAsync("ann", ["--user"]), facility.JoinAsync("bob", ["--user"]));
+            await Task.WhenAll(others.Prepend("ann").Select(name => facility.JoinAsync(name, ["--user"])));
             return facility;
         }
         catch
