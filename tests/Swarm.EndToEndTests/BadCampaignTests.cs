@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 8, second half: an invalid campaign is refused as a whole, with the remedy.</summary>
+[Trait("Tier", "Full")]
 public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
 {
     private const int Usage = 2;
@@ -12,7 +13,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     public void Dispose() => solo.WriteLogs(output);
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task Wrong_campaigns_are_refused_and_leave_no_trace()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -37,7 +37,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task A_campaign_with_an_invalid_name_or_id_is_refused()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -56,7 +55,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task An_oversize_campaign_is_refused()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -66,7 +64,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task A_campaign_that_no_agent_can_run_names_what_is_missing()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -74,20 +71,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
         await RefusedAsync(swarm, NotFound, "tag:gpu|start a suitable agent", "--noop", "lost", "--on", "tag:gpu");
         await RefusedAsync(swarm, NotFound, "cores|start a suitable agent", "--noop", "vast", "--cores", "4096");
         Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
-    }
-
-    [RequiresTool("nats-server")]
-    public async Task Unknown_campaigns_and_uncompilable_programs_are_reported()
-    {
-        TestSwarm swarm = await solo.UseAsync();
-        (await swarm.RunAsync("campaign", "show", "none")).AssertRefused(NotFound, "campaign");
-        (await swarm.RunAsync("campaign", "watch", "none")).AssertRefused(NotFound, "campaign");
-        (await swarm.RunAsync("campaign", "cancel", "none")).AssertRefused(NotFound, "campaign");
-        (await swarm.RunAsync("activity", "explain", "none/act")).AssertRefused(NotFound, "campaign");
-        string file = swarm.Home.File("broken.cs", "this is no C#;\n");
-        CommandResult broken = await swarm.RunAsync("campaign", "run", file);
-        Assert.Equal(Usage, broken.ExitCode);
-        Assert.Contains("error CS", broken.Output + broken.Error, StringComparison.Ordinal);
     }
 
     // The expected fragments are separated by '|'.

@@ -5,7 +5,8 @@ using static Swarm.EndToEndTests.Support.FunctionRuns;
 namespace Swarm.EndToEndTests;
 
 /// <summary>What a function's code, static data and captured values mean for reuse and for warm hosts.</summary>
-public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+[Collection<ProgramCollection>]
+public sealed class FunctionCodeTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     public void Dispose() => solo.WriteLogs(output);
 

@@ -5,8 +5,8 @@ using static Swarm.EndToEndTests.Support.FunctionRuns;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A function gives what it would give in the campaign's program, or says why it cannot.</summary>
-public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper output)
-    : IClassFixture<SoloSwarm>, IDisposable
+[Collection<ProgramCollection>]
+public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     public void Dispose() => solo.WriteLogs(output);
 
@@ -321,7 +321,7 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
     [RequiresTool("nats-server")]
     public async Task What_the_program_would_not_see_or_has_not_sent_is_named()
     {
-        await using TestHome home = new();
+        TestHome home = (await solo.UseAsync()).Home;
 
         CommandResult result = await RunAsync(home, $$"""
             var c = new Swarm.Sdk.Campaign("lost");
@@ -337,7 +337,7 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
             {
                 public static readonly Lazy<string> Scale = new(() => $"{Environment.GetEnvironmentVariable("SCALE")}");
             }
-            """, "--local");
+            """);
 
         Assert.All(
             ["3 failed", "captured 'sums'", "captured 'log'", "outputs: 'table.csv'", "'S.Scale' has another value"],

@@ -5,8 +5,8 @@ using static Swarm.EndToEndTests.Support.FunctionRuns;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The forms of maps, and what the commands show of functions.</summary>
-public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper output)
-    : IClassFixture<SoloSwarm>, IDisposable
+[Collection<ProgramCollection>]
+public sealed class FunctionSurfaceTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     public void Dispose() => solo.WriteLogs(output);
 

@@ -1,10 +1,12 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>The files that a success leaves without declaring them are named, and can be fetched.</summary>
-public sealed class LeftoverTests
+[Collection<ProgramCollection>]
+public sealed class LeftoverTests(SoloSwarm solo)
 {
     private const string Warning = "it left files that are not outputs";
     private const string Outside = "that is made outside the function";
@@ -15,9 +17,8 @@ public sealed class LeftoverTests
     [RequiresTool("nats-server")]
     public async Task Each_step_that_leaves_files_gets_one_warning_whose_command_fetches_them()
     {
-        await using TestHome home = new();
-        Directory.CreateDirectory(home.File("data"));
-        home.File("data/in.txt", "in");
+        TestHome home = (await solo.UseAsync()).Home;
+        home.File("raw/in.txt", "in");
 
         CommandResult result = await RunAsync(home, """
             using Swarm.Sdk;
@@ -38,11 +39,11 @@ public sealed class LeftoverTests
                 File.WriteAllText("kept.txt", "k");
                 return new FileInfo("kept.txt");
             });
-            c.Step("reads").Bash($"cat data/in.txt; touch .hidden; ln -s data/in.txt link").Reads("data");
+            c.Step("reads").Bash($"cat raw/in.txt; touch .hidden; ln -s raw/in.txt link").Reads("raw");
             c.Step("declares").Bash($"touch scratch {Out("x")}");
             await c.DispatchAsync();
             Console.WriteLine($"= {await loss}");
-            """, "--local");
+            """);
 
         Assert.Equal(["= 0.5"], LinesOf(result.AssertSuccess()));
         Assert.Equal(

@@ -4,7 +4,8 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The protocol's Python client uses <c>swarm mcp</c>. The scenarios are in <c>mcp_client.py</c>.</summary>
-public sealed class McpTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
+[Collection<CommandCollection>]
+public sealed class McpTests(SoloSwarm solo)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 

@@ -7,7 +7,8 @@ namespace Swarm.EndToEndTests;
 /// <summary>
 /// The end-to-end tests run without privileges, so they meet the file modes and the shared inputs that users meet.
 /// </summary>
-public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+[Collection<CommandCollection>]
+public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     // More than is copied for one attempt.
     private const string Enlarge = "truncate -s 65M";

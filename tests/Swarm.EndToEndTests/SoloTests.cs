@@ -5,7 +5,8 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The user's commands against a single agent.</summary>
-public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+[Collection<CommandCollection>]
+public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
@@ -196,6 +197,20 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
         Assert.Equal("up", Assert.Single(found.EnumerateArray()).GetProperty("activity").GetString());
         Assert.DoesNotContain("ascending", lineage.GetRawText(), StringComparison.Ordinal);
         Assert.Contains("compared without its secret parts", vague.Error, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Unknown_campaigns_and_uncompilable_programs_are_reported()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        (await swarm.RunAsync("campaign", "show", "none")).AssertRefused(Sdk.ExitCode.NotFound, "campaign");
+        (await swarm.RunAsync("campaign", "watch", "none")).AssertRefused(Sdk.ExitCode.NotFound, "campaign");
+        (await swarm.RunAsync("campaign", "cancel", "none")).AssertRefused(Sdk.ExitCode.NotFound, "campaign");
+        (await swarm.RunAsync("activity", "explain", "none/act")).AssertRefused(Sdk.ExitCode.NotFound, "campaign");
+        string file = swarm.Home.File("broken.cs", "this is no C#;\n");
+        CommandResult broken = await swarm.RunAsync("campaign", "run", file);
+        Assert.Equal(Sdk.ExitCode.Usage, broken.ExitCode);
+        Assert.Contains("error CS", broken.Output + broken.Error, StringComparison.Ordinal);
     }
 
     private static async Task<JsonElement[]> ListAsync(TestSwarm swarm) =>

@@ -4,7 +4,8 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>What a user sees in a terminal of 80 by 24.</summary>
-public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+[Collection<CommandCollection>]
+public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IDisposable
 {
     public void Dispose() => solo.WriteLogs(output);
 

@@ -8,8 +8,9 @@ using static Swarm.EndToEndTests.Steering.Programs;
 namespace Swarm.EndToEndTests.Steering;
 
 /// <summary>A program that is interrupted, and continues its campaign without running any step again.</summary>
+[Collection<ProgramCollection>]
 public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITestOutputHelper output)
-    : IClassFixture<SoloSwarm>, IClassFixture<TestPrograms>
+    : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
     public async Task A_killed_program_continues_by_the_printed_command_and_sees_the_same_order_and_files()
@@ -191,7 +192,7 @@ public sealed class ContinuationTests(SoloSwarm solo, TestPrograms programs, ITe
     [Trait("Tier", "Full")]
     public async Task A_colleague_continues_their_own_campaign_and_no_other()
     {
-        await using SharedFacility facility = await SharedFacility.StartAsync();
+        await using SharedFacility facility = await SharedFacility.StartAsync("bob");
         TestHome ann = facility["ann"];
         string loop = Loop(ann, "gate").Replace(">> {log}", "");
         CommandResult interrupted = await InterruptAsync(ann, loop);

@@ -3,7 +3,8 @@ using Xunit;
 namespace Swarm.EndToEndTests.Support;
 
 /// <summary>
-/// One agent, <c>solo</c>, for all tests of a class. They run one at a time, and must not stop or reconfigure it.
+/// One agent, <c>solo</c>, for all tests of a class or collection. They run one at a time, and must not stop or
+/// reconfigure it.
 /// </summary>
 public sealed class SoloSwarm : IAsyncLifetime
 {
