@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -10,6 +9,17 @@ namespace Swarm.BrowserTests;
 /// <summary>A page in a browser profile of its own that records script errors, dialogs and foreign requests.</summary>
 internal sealed class Tab : IAsyncDisposable
 {
+    // Of a rule that passes only one element is described, which saves much time.
+    private const string Violations = """
+        async rule => {
+          const found = await axe.run({ resultTypes: ["violations"], ...(rule && { runOnly: [rule] }) });
+          if (!rule && found.passes.length === 0) throw new Error("no rule has passed");
+          return found.violations.map(one => `${location.href}: ${one.id}: ${one.nodes[0].html}`);
+        }
+        """;
+
+    private static readonly string s_axe = new BundledAxeScriptProvider().GetScript();
+
     private readonly ConcurrentQueue<string> _faults = new();
     private readonly Uri _origin;
 
@@ -50,23 +60,14 @@ internal sealed class Tab : IAsyncDisposable
     /// <summary>Asserts that axe finds no violation in the light theme, and no low contrast in the dark one.</summary>
     internal async Task AssertAccessibleAsync()
     {
+        // The library's RunAxe would load axe for each theme, and again in a second page that sums up the frames.
+        Assert.Single(Page.Frames);
+        await Page.EvaluateAsync(s_axe);
         await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
-
-        // All rules run, but of a rule that passes only one element is described, which saves much time.
-        AxeResult light = await Page.RunAxe(new AxeRunOptions { ResultTypes = [ResultType.Violations] });
+        string[] light = await Page.EvaluateAsync<string[]>(Violations, "");
         await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
-        AxeResult dark = await Page.RunAxe(new AxeRunOptions
-        {
-            RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] },
-            ResultTypes = [ResultType.Violations],
-        });
-        string[] violations =
-        [
-            .. light.Violations.Concat(dark.Violations).Select(
-                violation => $"{Page.Url}: {violation.Id}: {violation.Nodes[0].Html}"),
-        ];
+        string[] violations = [.. light, .. await Page.EvaluateAsync<string[]>(Violations, "color-contrast")];
         Assert.True(violations.Length == 0, string.Join('\n', violations));
-        Assert.NotEmpty(light.Passes);
     }
 
     public async ValueTask DisposeAsync() => await Page.CloseAsync();
