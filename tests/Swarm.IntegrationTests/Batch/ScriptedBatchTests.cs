@@ -157,9 +157,15 @@ public sealed class ScriptedBatchTests : IAsyncLifetime
     [InlineData("echo 2; done", false)]
     public async Task Only_an_idle_daemon_may_keep_the_standard_output_of_a_job_open(string rest, bool succeeds)
     {
-        // It shortens the job's sixty pauses. The daemon ends when the test removes it.
-        string sleep = _tools.Write("sleep", "#!/bin/sh\nexec /bin/sleep 0.01\n", executable: true);
-        string daemon = $"while [ -e {sleep} ]; do /bin/sleep 0.1; {rest} &";
+        // The job looks at every process of its node after each pause, so it gets a node without those of other tests.
+        Skips.For(RequiresToolAttribute.GetSkipReason("bwrap"));
+        const string Node = "bwrap --dev-bind / / --unshare-pid --as-pid-1 --proc /proc";
+        string listing = _tools.Write("bjobs.sh", ScriptedBatch.Commands["bjobs"]);
+        _tools.Write("bjobs", $"#!/bin/sh\nexec {Node} sh {listing} \"$@\"\n", executable: true);
+
+        // It shortens the job's sixty pauses. The daemon ends with its node.
+        _tools.Write("sleep", "#!/bin/sh\nexec /bin/sleep 0.01\n", executable: true);
+        string daemon = $"while :; do /bin/sleep 0.1; {rest} &";
         RunOrder order = Orders.Single(Job("lsf", $"touch o; echo 1; {daemon}") with
         {
             Outputs = [DataRef.Parse("o"), DataRef.Parse("log")],
