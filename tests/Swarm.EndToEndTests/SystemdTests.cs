@@ -9,26 +9,8 @@ public sealed class SystemdTests
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(90);
 
-    [RequiresTool("nats-server")]
-    public async Task An_agent_reports_ready_once_it_serves_and_stopping_before_it_exits()
-    {
-        await using TestHome home = new();
-        using Socket systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        systemd.Bind(new UnixDomainSocketEndPoint(home.File("notify")));
-        await using TestAgent agent =
-            new(home, "solo", launch: new AgentLaunchOptions([], [new("NOTIFY_SOCKET", home.File("notify"))], []));
-
-        agent.Launch();
-
-        Assert.Equal("READY=1", await ReceiveAsync(systemd));
-        Assert.True(File.Exists(home.SocketOf("solo")));
-        Signals.Interrupt(agent.ProcessId);
-        Assert.Equal("STOPPING=1", await ReceiveAsync(systemd));
-        Assert.Equal(0, (await agent.WaitForExitAsync(s_timeout)).ExitCode);
-    }
-
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
-    public async Task The_doctor_checks_a_service_with_its_variables_and_prints_none_of_their_values()
+    public async Task A_service_notifies_systemd_and_the_doctor_checks_it_with_its_variables_but_prints_none()
     {
         await using TestHome home = new();
         KeyValuePair<string, string?> config = new("XDG_CONFIG_HOME", home.File("config"));
@@ -53,7 +35,12 @@ public sealed class SystemdTests
         await using ChildProgram agent = home.Start(
             ["agent", "start"], new("PATH", path), new("SCRATCH", "/b"), new("NOTIFY_SOCKET", home.File("notify")));
         Assert.Equal("READY=1", await ReceiveAsync(systemd));
+        Assert.True(File.Exists(Path.Combine(home.StateOf("solo"), "agent.sock")));
         await CheckDoctorAsync("of /b", "process ");
+
+        Signals.Interrupt(agent.ProcessId);
+        Assert.Equal("STOPPING=1", await ReceiveAsync(systemd));
+        Assert.Equal(0, (await agent.WaitAsync(s_timeout)).ExitCode);
 
         async Task CheckDoctorAsync(string version, string source)
         {
