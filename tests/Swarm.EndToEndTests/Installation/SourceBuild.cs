@@ -60,6 +60,7 @@ public sealed class SourceBuild : IAsyncLifetime
             "user.email=test@example.invalid",
         ];
         await RunAsync(Home.Folder, "git", "init", "--quiet", "--bare", origin);
+        await File.AppendAllTextAsync($"{origin}/config", "[core]\ncompression = 0\n[pack]\nwindow = 0\n");
         await RunAsync(SwarmBinary.Repository, [.. git, "add", "--all"]);
         await RunAsync(SwarmBinary.Repository, [.. git, "commit", "--quiet", "--message", "Snapshot"]);
         await RunAsync(Home.Folder, "git", "clone", "--quiet", $"file://{origin}", clone);
