@@ -60,6 +60,7 @@ public sealed class SourceBuild : IAsyncLifetime
             "user.email=test@example.invalid",
         ];
         await RunAsync(Home.Folder, "git", "init", "--quiet", "--bare", origin);
+        await File.AppendAllTextAsync($"{origin}/config", "[core]\ncompression = 0\n[pack]\nwindow = 0\n");
         await RunAsync(SwarmBinary.Repository, [.. git, "add", "--all"]);
         await RunAsync(SwarmBinary.Repository, [.. git, "commit", "--quiet", "--message", "Snapshot"]);
         await RunAsync(Home.Folder, "git", "clone", "--quiet", $"file://{origin}", clone);
@@ -75,6 +76,19 @@ public sealed class SourceBuild : IAsyncLifetime
     }
 
     public async ValueTask DisposeAsync() => await Home.DisposeAsync();
+
+    /// <summary>Gives a home the content of the tarball, which is unpacked only once.</summary>
+    internal async Task UnpackAsync(string tarball, TestHome host)
+    {
+        string unpacked = Home.File("tarball");
+        if (!Directory.Exists(unpacked))
+        {
+            Directory.CreateDirectory(unpacked);
+            await RunAsync(unpacked, "tar", "-xzf", tarball, "--strip-components=1");
+        }
+
+        await RunAsync(unpacked, ["cp", "-al", .. Directory.GetFileSystemEntries(unpacked), host.Folder]);
+    }
 
     /// <summary>A command that cannot see the checkout in which Swarm was built.</summary>
     internal static string[] WithoutSources(params string[] command) => Directory.Exists(GetCheckout())
