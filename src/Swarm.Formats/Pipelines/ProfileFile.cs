@@ -71,7 +71,7 @@ internal static class ProfileFile
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double cores)
         && cores is > 0 and < int.MaxValue ? cores : null;
 
-    private static AutomaticLimits? AutomaticOf(string text) => text switch
+    private static AutomaticLimits? AutomaticOf(string text) => text.ToLowerInvariant() switch
     {
         "true" => AutomaticLimits.Both,
         "false" => AutomaticLimits.None,

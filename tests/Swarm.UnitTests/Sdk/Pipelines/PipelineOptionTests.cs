@@ -148,7 +148,7 @@ public sealed class PipelineOptionTests : IDisposable
     public async Task A_profile_with_a_wildcard_sizes_whatever_can_be_sized()
     {
         string profile = _folder.Write("p.yaml", """
-            "*": {autosize: true}
+            "*": {autosize: True}
             align: {memory: 16G, time: 2h}
             sort: {memory: 4G, time: 1h, autosize: time}
             """);
