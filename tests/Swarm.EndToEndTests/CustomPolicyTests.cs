@@ -132,7 +132,7 @@ public sealed class CustomPolicyTests : IAsyncLifetime
             "lab", "run", _home.File("lab.yaml", $"{experiment}\npolicy: my policy.cs\npolicyTimeout: 5m\nseeds: 1"),
             "--to", "out", "-o", "json", .. flags,
         ],
-        [new("MISCHIEF", mischief)]);
+        [new("MISCHIEF", mischief), TestHome.Recompiling]);
 
     private async Task<Outcome> RunAsync(string experiment, string mischief, params string[] flags)
     {

@@ -29,6 +29,9 @@ internal sealed class TestHome : IAsyncDisposable
         _ports = new PortKeeper(Path.Combine(Folder, "state", "swarm"));
     }
 
+    /// <summary>Lets .NET recompile hot code, which more than halves the time of a simulation.</summary>
+    internal static KeyValuePair<string, string?> Recompiling { get; } = new("DOTNET_TC_CallCounting", null);
+
     internal string Folder { get; }
 
     /// <summary>The environment variables that point a program at this home.</summary>
