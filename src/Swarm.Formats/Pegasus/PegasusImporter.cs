@@ -118,8 +118,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             .. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()
                 .Select(file => file.Ref is DataRef.Output ? file : AsOutput(file, context.Activities, job.At)),
         ];
-        return _diagnostics.HasErrors
-            ? throw _diagnostics.ToException() : new SubCampaign(context.Activities.Specs, results);
+        return _diagnostics.HasErrors ? throw _diagnostics.ToException()
+            : new SubCampaign(OutputUploads.AddTo(context.Activities.Specs, outer), results);
     }
 
     // The result of a sub-campaign must be an activity's output, also if it is the replica of a skipped job.

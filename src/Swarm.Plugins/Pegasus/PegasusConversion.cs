@@ -14,6 +14,9 @@ internal static class PegasusConversion
     /// <summary>The same for an agent of 0.3.0, which would ignore a hosted catalog and the tags of sites.</summary>
     internal const string SitesOption = "sites-context";
 
+    /// <summary>The same for an agent of 0.4.0, which would not upload the outputs to their URLs.</summary>
+    internal const string UploadsOption = "uploads-context";
+
     /// <summary>The verb of <c>swarm campaign</c> that reads <see cref="ContextFile"/> and writes the result.</summary>
     internal const string Command = "convert-pegasus";
 

@@ -20,10 +20,6 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
     internal IEnumerable<string> PlacesOf(string activity, string name) =>
         WorkflowOf(activity).PlacesOf(name).Where(place => !IsUrl(place));
 
-    /// <summary>The URLs of an activity's file.</summary>
-    internal IEnumerable<string> UrlsOf(string activity, string name) =>
-        WorkflowOf(activity).PlacesOf(name).Where(IsUrl);
-
     /// <summary>Whether the output replica catalog lists an activity's file.</summary>
     internal bool IsRegistered(string activity, string name) => !Ambiguous.Contains(name)
         && WorkflowOf(activity) is var own && !own.Unregistered.Contains(name) && own.Known?.Contains(name) != false;
@@ -53,10 +49,8 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
         }
     }
 
-    private static string FolderOf(string place) => place[..Math.Max(1, place.LastIndexOf('/'))];
-
-    // The name of a generated activity begins with that of its join and a dot.
-    private WorkflowOutputs WorkflowOf(string activity)
+    /// <summary>The workflow of an activity. A generated one's name begins with that of its join and a dot.</summary>
+    internal WorkflowOutputs WorkflowOf(string activity)
     {
         for (int end = activity.Length; end > 0; end = activity.LastIndexOf('.', end - 1))
         {
@@ -68,4 +62,6 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
 
         return Workflows[0];
     }
+
+    private static string FolderOf(string place) => place[..Math.Max(1, place.LastIndexOf('/'))];
 }

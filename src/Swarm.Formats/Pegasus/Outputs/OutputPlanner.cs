@@ -30,12 +30,6 @@ internal sealed class OutputPlanner(ImportContext context, WorkflowScope root)
             {
                 planned[sub.Inner] = (own, outputs);
             }
-            else if (outputs.Folders.Concat(outputs.Places.Values.SelectMany(all => all)).Any(OutputPlan.IsUrl))
-            {
-                context.Diagnostics.Error(
-                    sub.Job.At, "the outputs of a sub-workflow that a job generates cannot go to a URL",
-                    "give it the arguments --output-sites local, and let a later job stage out its files");
-            }
 
             foreach (string activity in sub.Activities)
             {

@@ -56,6 +56,12 @@ internal sealed record Inheritance
 
     public required PegasusOptions Options { get; init; }
 
+    /// <summary>The URLs of the folders that receive its staged-out files; null if no file goes to a URL.</summary>
+    public IReadOnlyList<string>? UploadFolders { get; init; }
+
+    /// <summary>The URLs of the files that do not go to just those folders, by their logical names.</summary>
+    public Dictionary<string, string[]>? UploadPlaces { get; init; }
+
     /// <exception cref="JsonException">The text is not the result of <see cref="ToJson"/>.</exception>
     internal static Inheritance Parse(string json) =>
         JsonSerializer.Deserialize<Inheritance>(json, s_json) ?? throw new JsonException("null");

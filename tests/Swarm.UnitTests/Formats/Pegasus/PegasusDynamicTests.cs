@@ -1,4 +1,5 @@
 using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Outputs;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -83,6 +84,37 @@ public sealed class PegasusDynamicTests : IDisposable
             ("subworkflow_s.subworkflow_d.own_z", false, 1), (last.Name, last.IsIntermediate, last.Inputs[0].Mirrors.Count));
     }
 
+    [Theory]
+    [InlineData("scp://far/out", "sftp://far/out")]
+    [InlineData("webdavs://far/out", "url:webdavs://far/out")]
+    public void Generated_sub_workflows_of_any_depth_upload_their_outputs(string server, string folder)
+    {
+        const string Option = "uploads-context";
+        _folder.Write("sites.yml", $$"""
+            pegasus: '5.0'
+            sites:
+            - name: far
+              directories: [{type: sharedStorage, path: /out, fileServers: [{url: '{{server}}', operation: all}]}]
+            """);
+        PegasusImporter importer = new(new() { FollowsPlanner = true }, _ => null);
+        var frozen = importer.Import(_folder.WriteWorkflow(Outer), CampaignId.New(), CancellationToken.None);
+        OutputPlan plan = importer.Outputs!.Plan(new("/default", "run") { Sites = ["far"], CanUpload = true });
+
+        CampaignGraph graph = Grow(OutputUploads.AddTo(frozen, plan).Graph, "subworkflow_s", "inner.yml", """
+            jobs:
+            - {id: a, name: tool, stdout: deep.yml, uses: [{lfn: kept, type: output, stageOut: false}]}
+            - {id: d, type: pegasusWorkflow, file: deep.yml, uses: [{lfn: y, type: output}]}
+            """, Option);
+        graph = Grow(graph, "subworkflow_s.subworkflow_d", "deep.yml", """
+            jobs: [{id: z, name: tool, stdout: y, uses: [{lfn: d/e, type: output}]}]
+            """, Option);
+
+        Assert.Equal(
+            ["d/e", "deep.yml", "inner.yml", "x", "y"],
+            graph.Activities.SelectMany(one => one.Outputs).OfType<DataRef.Uri>()
+                .Select(url => $"{url}".Replace($"{folder}/", "", StringComparison.Ordinal)).Order());
+    }
+
     [Fact]
     public void A_generated_sub_workflow_cannot_read_what_the_owner_did_not_sign_for()
     {
@@ -150,11 +182,12 @@ public sealed class PegasusDynamicTests : IDisposable
     }
 
     // Does what the converting activity and the generator do.
-    private CampaignGraph Grow(CampaignGraph graph, string join, string file, string workflow)
+    private CampaignGraph Grow(
+        CampaignGraph graph, string join, string file, string workflow, string option = "context")
     {
         _folder.WriteWorkflow(workflow, $"agent/{file}");
         ActivitySpec converter = graph.Activities.Single(one => one.Plugin == "pegasus" && one.Arguments[0] == file);
-        Inheritance outer = Inheritance.Parse(converter.Options["context"]);
+        Inheritance outer = Inheritance.Parse(converter.Options[option]);
         SubCampaign converted = new PegasusImporter(outer.Options, _ => null)
             .ImportGenerated(outer, _folder.PathOf("agent"), CancellationToken.None);
         Assert.True(graph.TryFind(Expansion.GeneratorOf(join), out int generator));
