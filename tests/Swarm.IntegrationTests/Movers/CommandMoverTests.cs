@@ -17,10 +17,10 @@ public sealed class CommandMoverTests : TestWithPrograms
     private static readonly DataOwner s_ann = new("ann", []);
 
     [RequiresTool(RequiresToolAttribute.Xrootd, "unshare", "nsenter", "ip")]
-    public Task XRootD_works_as_other_storage() => CheckAsync("root");
+    public Task XRootD_with_a_login_works_as_other_storage() => CheckAsync("root", "Auth failed");
 
-    [RequiresTool(RequiresToolAttribute.Rclone)]
-    public Task WebDAV_works_as_other_storage() => CheckAsync("dav");
+    [RequiresTool(RequiresToolAttribute.Rclone, "openssl")]
+    public Task WebDAV_with_a_private_CA_works_as_other_storage() => CheckAsync("davs", "unknown authority");
 
     [RequiresTool("globus-gridftp-server", "gfal-copy", "openssl")]
     public Task GridFTP_works_as_other_storage() => CheckAsync("gsiftp");
@@ -37,8 +37,11 @@ public sealed class CommandMoverTests : TestWithPrograms
         MoverOptions none = new() { Commands = [new() { Schemes = ["root", "dav"], Preset = "none" }] };
         swarm.Configure = options => options with
         {
-            Movers = options.Name == "alpha" ? none
-                : target.Options with { Commands = [.. source.Options.Commands, .. target.Options.Commands] },
+            Movers = options.Name == "alpha" ? none : new()
+            {
+                Commands = [.. source.Options.Commands, .. target.Options.Commands],
+                CommandCredentials = [.. source.Options.CommandCredentials, .. target.Options.CommandCredentials],
+            },
         };
         await swarm.AddAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
@@ -193,7 +196,9 @@ public sealed class CommandMoverTests : TestWithPrograms
             .Single(mover => mover.Schemes.Contains(scheme));
     }
 
-    private async Task CheckAsync(string scheme)
+    /// <param name="scheme">The scheme of the server.</param>
+    /// <param name="refusal">What the tool says without the agent's credentials; null to leave that out.</param>
+    private async Task CheckAsync(string scheme, string? refusal = null)
     {
         await using StorageHost host = await StorageHost.StartAsync(scheme);
         host.Write($"in/{Odd}", "one ");
@@ -222,6 +227,16 @@ public sealed class CommandMoverTests : TestWithPrograms
 
         SwarmException down = await FailureOf(mover.ForOwner(s_ann).ListAsync(host.Ref("one", host.DeadPort)));
         Assert.Equal((ErrorCode.PeerUnreachable, Outage.SilentServer), (down.Code, down.Outage));
+
+        if (refusal is not null)
+        {
+            IDataMover stranger = await MoverAsync(host.Options with { CommandCredentials = [] }, scheme);
+            SwarmException denied = await FailureOf(stranger.ForOwner(s_ann).ListAsync(host.Ref("one")));
+            Assert.True(
+                denied is { Code: ErrorCode.PeerRefused, Outage: null }
+                && denied.Message.Contains(refusal, StringComparison.Ordinal),
+                denied.Message);
+        }
 
         // A file never replaces a folder, nor a folder a file.
         MoveRequest onFolder = Moves.Of(host.Ref("in"), _files.Write("file", "x")) with { MaxBytesPerSecond = 1 << 20 };

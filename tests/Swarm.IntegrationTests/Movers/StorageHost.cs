@@ -23,7 +23,7 @@ internal sealed class StorageHost : IAsyncDisposable
         $new -subj /CN=ca -keyout ca.key -out ca.pem
         for name in localhost user; do
           $new -subj /CN=$name -keyout $name.key -out $name.pem -CA ca.pem -CAkey ca.key \
-            -addext basicConstraints=CA:FALSE
+            -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:$name,IP:127.0.0.1
         done
         hash=$(openssl x509 -hash -noout -in ca.pem)
         cp ca.pem trusted/$hash.0
@@ -59,7 +59,7 @@ internal sealed class StorageHost : IAsyncDisposable
             await (scheme switch
             {
                 "root" => host.StartXrootdAsync(),
-                "dav" => host.StartWebDavAsync(),
+                "dav" or "davs" => host.StartWebDavAsync(),
                 _ => host.StartGridFtpAsync(),
             });
             return host;
@@ -75,7 +75,7 @@ internal sealed class StorageHost : IAsyncDisposable
     internal string UrlOf(string path, int? port = null) => _scheme switch
     {
         "root" => $"root://127.0.0.1:{port ?? _port}//{path}",
-        "dav" => $"dav://127.0.0.1:{port ?? _port}/{path}",
+        "dav" or "davs" => $"{_scheme}://127.0.0.1:{port ?? _port}/{path}",
         _ => $"gsiftp://localhost:{port ?? _port}{Data}/{path}",
     };
 
@@ -108,9 +108,20 @@ internal sealed class StorageHost : IAsyncDisposable
     {
         string server = RequiresToolAttribute.Find(RequiresToolAttribute.Xrootd)!;
         string admin = Directory.CreateDirectory(_folder.Below("admin")).FullName;
-        _folder.Write(
-            "config",
-            $"all.export /\noss.localroot {Data}\nall.adminpath {admin}\nall.pidpath {admin}\nxrd.port {_port}\n");
+        string keys = _folder.Below("keytab");
+        ToolDaemon.Run(
+            "sh", "-c", "echo y | \"$0\" -k test -u anybody -g anygroup add \"$1\" > /dev/null 2>&1",
+            $"{Path.GetDirectoryName(server)}/xrdsssadmin", keys);
+        _folder.Write("config", $"""
+            all.export /
+            oss.localroot {Data}
+            all.adminpath {admin}
+            all.pidpath {admin}
+            xrd.port {_port}
+            xrootd.seclib libXrdSec.so
+            sec.protocol sss -s {keys}
+
+            """);
         _network = Process.Start(
             new ProcessStartInfo("unshare", ["-rn", "sh", "-ec", Xrootd, server, _folder.Path])
             {
@@ -133,27 +144,43 @@ internal sealed class StorageHost : IAsyncDisposable
                 .Any(line => line.Contains($":{_port:X4} ", StringComparison.Ordinal)),
             TimeSpan.FromSeconds(30),
             "XRootD listens");
-        Options = new() { Commands = [new() { Schemes = ["root"], Preset = "xrdcp", Paths = [_folder.Below("bin")] }] };
+        Options = new()
+        {
+            Commands = [new() { Schemes = ["root"], Preset = "xrdcp", Paths = [_folder.Below("bin")] }],
+            CommandCredentials = [new() { Prefix = UrlOf(""), Owners = ["*"], Variables = [$"XrdSecSSSKT={keys}"] }],
+        };
     }
 
     private async Task StartWebDavAsync()
     {
         string rclone = RequiresToolAttribute.Find(RequiresToolAttribute.Rclone)!;
         string plain = Moves.Private(_folder.Write("plain", $"{Guid.NewGuid():N}\n"));
+        (string[] tls, string[] trust) = ([], []);
+        if (_scheme == "davs")
+        {
+            ToolDaemon.Run("sh", "-ec", Certificates, _folder.Path);
+            tls = [$"--cert={_folder.Below("localhost.pem")}", $"--key={_folder.Below("localhost.key")}"];
+            trust = [$"SSL_CERT_FILE={_folder.Below("ca.pem")}"];
+        }
+
         _daemon = await ToolDaemon.StartAsync(
-            "sh", _port, "-c", "RCLONE_PASS=$(cat \"$0\") exec \"$@\"", plain, rclone, "serve", "webdav", Data,
-            "--user=ann", "--quiet", $"--addr=127.0.0.1:{_port}", "--dir-cache-time=10ms", "--config=/dev/null");
+            "sh",
+            _port,
+            [
+                "-c", "RCLONE_PASS=$(cat \"$0\") exec \"$@\"", plain, rclone, "serve", "webdav", Data, .. tls,
+                "--user=ann", "--quiet", $"--addr=127.0.0.1:{_port}", "--dir-cache-time=10ms", "--config=/dev/null",
+            ]);
         ToolDaemon.Run("sh", "-c", "\"$0\" obscure - < \"$1\" > \"$2\"", rclone, plain, _folder.Below("password"));
         Options = new()
         {
-            Commands = [new() { Schemes = ["dav"], Preset = "rclone", Paths = [Path.GetDirectoryName(rclone)!] }],
+            Commands = [new() { Schemes = [_scheme], Preset = "rclone", Paths = [Path.GetDirectoryName(rclone)!] }],
             CommandCredentials =
             [
                 new()
                 {
                     Prefix = UrlOf(""),
                     Owners = ["*"],
-                    Variables = ["RCLONE_WEBDAV_USER=ann"],
+                    Variables = ["RCLONE_WEBDAV_USER=ann", .. trust],
                     SecretVariable = "RCLONE_WEBDAV_PASS",
                     SecretFile = Moves.Private(_folder.Below("password")),
                 },
