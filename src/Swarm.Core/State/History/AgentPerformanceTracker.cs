@@ -109,8 +109,10 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         long supported = Scale(Math.Min(run.Micros, Scale(took, speed, 1000)), shown, speed);
 
         // The first run of a kind becomes its expected time. What was expected before that is only a guess.
+        // A mean needs no size model, which would be fitted anew for each run of an entry.
         long expected = _protocol < ProtocolVersion.UnseenKinds ? held.ExpectedMicros
-            : history.IsKnown(run.Graph, run.Index) ? history.ExpectedMicros(run.Graph, run.Index, 1000) : supported;
+            : !history.IsKnown(run.Graph, run.Index) ? supported
+            : history.ExpectedMicros(run.Graph, run.Index, 1000, usesNames: false);
         record.MeanMicros += (Scale(expected, 1000, SpeedOf(holder)) - record.MeanMicros) / 8;
         return supported;
     }
