@@ -189,7 +189,11 @@ public sealed class AgentCore
                 OnAppendAnswered(answer, outbox);
                 break;
             case AgentInput.RunAdvanced run:
-                _runs.OnAdvanced(run.Report);
+                if (_runs.OnAdvanced(run.Report))
+                {
+                    _scheduler.Invalidate();
+                }
+
                 break;
             case AgentInput.RunStoring run:
                 _runs.OnStoring(run.Activity, run.Attempt);

@@ -11,8 +11,12 @@ internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int Spee
     // Run times vary with the load of a host, and so get more headroom. Batch systems count in minutes.
     private const int MemoryPercent = 110;
     private const int TimePercent = 150;
-    private const long MemoryStepBytes = 32L << 20;
     private const long TimeStepMicros = 60_000_000;
+
+    // The peak of a small program is measured least exactly.
+    private const long Mebibyte = 1 << 20;
+    private const long MinHeadroomBytes = 16 * Mebibyte;
+    private const long MinMemoryBytes = 32 * Mebibyte;
 
     /// <summary>Why an activity cannot have its automatic limits, with the remedy; null if it can.</summary>
     internal static (string What, string Remedy)? FindObstacle(ActivitySpec activity)
@@ -36,12 +40,24 @@ internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int Spee
         };
     }
 
+    /// <summary>Whether an activity reads something whose size only an agent can measure, by staging it.</summary>
+    internal static bool NeedsMeasuring(ActivitySpec activity) => activity.Inputs.Any(input => input.Ref switch
+    {
+        DataRef.Output or DataRef.Relative => false,
+        DataRef.Uri { Scheme: "file" } => activity.InPlaceBytes == 0,
+        _ => true,
+    });
+
+    /// <summary>Whether its agent sizes an activity after staging, instead of the log when it becomes ready.</summary>
+    internal static bool IsLeftToAgent(ActivitySpec activity) =>
+        BatchSystems.Include(activity.Plugin) || NeedsMeasuring(activity);
+
     /// <summary>The activity with its limits lowered to what an input needs. A size of 0 is unknown.</summary>
     internal ActivitySpec Apply(ActivitySpec declared, long inputBytes)
     {
         (ActivitySpec sized, RunLimits ceiling) = (declared, RunLimits.Of(declared));
         if (Memory?.At(inputBytes) is { IsGuess: false } memory
-            && Math.Max(Floor.MemoryBytes, RoundUp(memory.High * MemoryPercent / 100, MemoryStepBytes)) is var bytes
+            && Math.Max(Floor.MemoryBytes, MemoryFor(memory)) is var bytes
             && bytes < ceiling.MemoryBytes)
         {
             sized = sized with { Resources = sized.Resources with { MemoryBytes = bytes } };
@@ -57,6 +73,13 @@ internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int Spee
         }
 
         return sized;
+    }
+
+    // The widening of the range is headroom already, so the others only set its minimum.
+    private static long MemoryFor(SizeModel.Estimate peak)
+    {
+        long padded = Math.Max(peak.Top * MemoryPercent / 100, peak.Top + MinHeadroomBytes);
+        return RoundUp(Math.Max(Math.Max(peak.High, padded), MinMemoryBytes), Mebibyte);
     }
 
     private static long RoundUp(long value, long step) => Math.Max(1, (value + step - 1) / step) * step;

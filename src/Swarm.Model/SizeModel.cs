@@ -43,8 +43,8 @@ internal sealed class SizeModel
             is [_, ..] some ? new SizeModel(some) : null;
 
     /// <summary>The prediction for an input. A size of 0 is unknown, and gets the figures of all runs.</summary>
-    internal Estimate At(long inputBytes) =>
-        inputBytes > 0 && _bySize is not null ? _bySize.At(Bounded(inputBytes)) : _anySize.At(0);
+    internal Estimate At(long inputBytes) => inputBytes > 0 && _bySize is not null
+        ? _bySize.At(Bounded(inputBytes)) : _anySize.At(0) with { IsGuess = inputBytes > 0 };
 
     /// <summary>Only the expected value of that prediction, which costs less.</summary>
     internal long ExpectedAt(long inputBytes) =>
@@ -79,10 +79,13 @@ internal sealed class SizeModel
         /// <summary>The upper end of that range.</summary>
         internal long High { get; init; }
 
+        /// <summary>That end before it is widened for few runs.</summary>
+        internal long Top { get; init; }
+
         /// <summary>The value above which a run is an outlier. Earlier outliers do not raise it.</summary>
         internal long Outlier { get; init; }
 
-        /// <summary>Whether the input is so much larger than all earlier ones that this is only a guess.</summary>
+        /// <summary>Whether it is only a guess, because no earlier input is known to be nearly as large.</summary>
         internal bool IsGuess { get; init; }
     }
 
@@ -195,6 +198,7 @@ internal sealed class SizeModel
                 Seen = _high.Scale(Math.Max(1, expected)),
                 Low = Math.Min(expected, Ratio.Of(_runs, _runs + 2).Scale(_low.Scale(least))),
                 High = Math.Max(expected, Ratio.Of(_runs + 2, _runs).Scale(_high.Scale(most))),
+                Top = _high.Scale(most),
                 Outlier = Math.Max(2 * most, outlier),
                 IsGuess = size > MaxExtrapolation * Largest,
             };

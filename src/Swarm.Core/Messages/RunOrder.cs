@@ -56,19 +56,17 @@ public sealed record RunOrder(
     /// <summary>What the activity's last successful attempt recorded.</summary>
     public Provenance EarlierProvenance { get; init; } = Provenance.None;
 
-    /// <summary>Sizes a batch job with automatic limits; null for other attempts.</summary>
+    /// <summary>Sizes the attempt after staging; null if the log has sized it, or if its limits are fixed.</summary>
     internal RequestSizer? Sizer { get; init; }
 
     /// <summary>The size of its inputs as far as the log knows it; otherwise 0.</summary>
     internal long KnownInputBytes { get; init; }
 
-    /// <summary>
-    /// The activity as it starts once its inputs are staged. Only a batch job can still be sized then, because other
-    /// attempts reserve their memory before staging.
-    /// </summary>
+    /// <summary>The activity as it starts after staging. Inputs of unknown size leave it as it is declared.</summary>
     /// <param name="measuredBytes">The size of the inputs if some are from outside the campaign; otherwise 0.</param>
     public ActivitySpec SizedFor(long measuredBytes) =>
-        Sizer?.Apply(Spec, measuredBytes > 0 ? measuredBytes : KnownInputBytes) ?? Spec;
+        Sizer is null || (measuredBytes <= 0 && RequestSizer.NeedsMeasuring(Spec)) ? Spec
+            : Sizer.Apply(Spec, measuredBytes > 0 ? measuredBytes : KnownInputBytes);
 
     /// <summary>The order of a hosted attempt, with what the delegating site sent of earlier ones.</summary>
     internal RunOrder Continue(DelegatedAttempt hosted)

@@ -34,6 +34,10 @@ internal sealed class SimFiles
     /// <summary>How long it really takes to bring an activity's files to an agent now.</summary>
     internal long MoveMicros(SimAgent agent, ActivitySpec spec) => Missing(agent, spec).Sum(MicrosOf);
 
+    /// <summary>The total size of an activity's URLs, if <see cref="Sizes"/> has them.</summary>
+    internal long MeasureUrls(ActivitySpec spec) =>
+        spec.Inputs.Sum(input => input.Ref is DataRef.Uri url ? Sizes.GetValueOrDefault(url.BaseName) : 0);
+
     /// <summary>Puts an activity's files into an agent's cache and reports the transfers.</summary>
     internal void Arrive(SimProcess process, ActivitySpec spec)
     {

@@ -198,8 +198,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
     private void StartProgram(SimProcess process, RunOrder order)
     {
+        long inputBytes = Files.MeasureUrls(order.Spec);
+        order = order.Sizer is null ? order : order with { Adjusted = order.SizedFor(inputBytes) };
         process.Post(new AgentInput.RunAdvanced(
-            new RunReport(order.Activity, order.Attempt, ActivityState.Running)));
+            new RunReport(order.Activity, order.Attempt, ActivityState.Running) { InputBytes = inputBytes }));
         long micros = 1_000 + TrueMicros(order.Spec) * 1000 / process.Agent.Capabilities.SpeedPermille;
         long limit = (long)order.Spec.TimeLimit!.Value.TotalMicroseconds;
         if (rng.Below(1000) < StickPermille)
@@ -212,6 +214,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         {
             Usage = new ProgramUsage(0, Undeclared(order.Spec).PeakMemoryBytes, 0, 0),
             Environment = order.Activity.Index % 7 == 5 ? "modules: tool/1" : "",
+            InputBytes = inputBytes,
+            Granted = order.Sizer is null ? default : RunLimits.Of(order.Spec),
         };
         Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Fetches.Name(order.Activity);
         OutputManifest outputs = new(content, 1, Fetches.BytesOf(order.Spec), null)

@@ -45,6 +45,7 @@ internal static class ScenarioList
         LearnedMemory(),
         SizedRunTime(),
         AutomaticMemory(),
+        MeasuredMemory(),
         OfferedSchemes(),
         EqualAgents(),
     ];
@@ -361,6 +362,43 @@ internal static class ScenarioList
                 ("a killed attempt is tried again with twice as much", runs => Count(runs, "sort-b3", 37, 41) == 1),
                 ("one that fails by itself gets what it declares", runs => Count(runs, "sort-d", 83, 87) == 1),
                 ("another owner's runs do not count", runs => Count(runs, "sort-c", 60, 63) == 1),
+            ],
+        };
+    }
+
+    // Each step reads a URL, and declares more than half of the agent's memory. The size of one stays unknown.
+    private static Scenario MeasuredMemory()
+    {
+        int[] known = [5, 10, 20, 40, 60, 500];
+        ActivitySpec[] Sorts(string name, params int[] mibs) =>
+        [
+            .. mibs.Select((mib, i) => Undeclared($"{name}{i}") with
+            {
+                Inputs = [ActivityInput.Of(DataRef.Parse($"https://archive/{mib}"))],
+                Resources = new Resources(1000, 600 * Mib),
+                Automatic = AutomaticLimits.Memory,
+            }),
+        ];
+        return new(
+            "measured-memory",
+            [Agent(4)],
+            [
+                (0, Campaign("a", Sorts("sort-a", 5, 10, 20, 60), "ann")),
+                (30, Campaign("b", Sorts("sort-b", 40, 40, 40), "ann")),
+                (40, Campaign("c", Sorts("sort-c", 550), "ann")),
+                (50, Campaign("d", Sorts("sort-d", 500), "ann")),
+                (60, Campaign("e", Sorts("sort-e", 20), "ann")),
+            ])
+        {
+            Files = files => files.Sizes = known.ToDictionary(mib => $"{mib}", mib => mib * Mib),
+            Undeclared = spec => (4_000_000, Mib * (spec.Name == "sort-e0" ? 50
+                : long.Parse(spec.Inputs[0].Ref.BaseName, CultureInfo.InvariantCulture))),
+            Expects =
+            [
+                ("steps share the agent once they are measured", runs => Count(runs, "sort-b", 30, 33) == 3),
+                ("an unknown size is not taken for a small one", runs => Count(runs, "sort-c", 40, 43) == 1),
+                ("nor is a large input", runs => Count(runs, "sort-d", 50, 53) == 1),
+                ("a killed attempt is tried again", runs => Count(runs, "sort-e", 63, 67) == 1),
             ],
         };
     }

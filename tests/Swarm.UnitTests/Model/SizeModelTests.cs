@@ -73,9 +73,9 @@ public sealed class SizeModelTests
     }
 
     [Theory]
-    [InlineData("shell", 1000, 1000, 1344, 18)]
-    [InlineData("shell", 1000, 500, 1344, 36)]
-    [InlineData("slurm", 1000, 1000, 1344, 18)]
+    [InlineData("shell", 1000, 1000, 1200, 18)]
+    [InlineData("shell", 1000, 500, 1200, 36)]
+    [InlineData("slurm", 1000, 1000, 1200, 18)]
     [InlineData("shell", 9000, 1000, 8192, 120)]
     public void A_request_has_headroom_and_stays_below_the_declared_one(
         string plugin, long size, int speed, long mebibytes, int minutes)
@@ -90,12 +90,26 @@ public sealed class SizeModelTests
         Assert.Equal(plugin == "slurm", sized.Options.ContainsKey("walltime"));
     }
 
-    [Fact]
-    public void A_trial_with_tiny_inputs_does_not_size_the_real_run()
+    [Theory]
+    [InlineData(10, 1000, 1200)]
+    [InlineData(40, 1000, 1100)]
+    [InlineData(40, 30, 46)]
+    [InlineData(40, 2, 32)]
+    public void The_headroom_of_memory_shrinks_with_more_runs_to_a_minimum(int runs, long peakMib, long requestMib)
+    {
+        RequestSizer sizer = new(Of(Enumerable.Repeat((0L, peakMib * Mib), runs)), null, 1000, default);
+
+        Assert.Equal(requestMib * Mib, sizer.Apply(Declared("shell"), 0).Resources.MemoryBytes);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void A_trial_with_tiny_or_unmeasured_inputs_does_not_size_the_real_run(long size)
     {
         ActivitySpec declared = Declared("shell");
 
-        Assert.Same(declared, new RequestSizer(Of([(1, 1)]), Of([(1, 1)]), 1000, default).Apply(declared, 5));
+        Assert.Same(declared, new RequestSizer(Of([(size, 1)]), Of([(size, 1)]), 1000, default).Apply(declared, 5));
     }
 
     private static ActivitySpec Declared(string plugin) => new()

@@ -79,6 +79,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public IAttemptPrograms Open(ProgramSetup setup, IWorkerLease.IHolder holder)
     {
         (_setup, _holder) = (setup, holder);
+
+        // Automatic limits may have been lowered since the lease began.
+        order = order with { Adjusted = Workspace.Order.Adjusted };
         _outputs = new OutputReceiver(Workspace, setup.Layout, pool.Options.Execution);
         _link = new RunLink(pool, run, order, _outputs, holder);
         _inputs = IsShared || order.IsAdopted ? null : new InputSender(setup, _link, pool.Fabric);

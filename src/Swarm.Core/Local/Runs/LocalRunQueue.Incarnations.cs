@@ -41,7 +41,8 @@ internal sealed partial class LocalRunQueue
             CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
             Run run = Create(activity, attempt, now);
 
-            // Its program is running already, so it does not wait for resources.
+            // Its program is running already, so it does not wait for resources, and may have got all that it declares.
+            run.Order = run.Order with { Sizer = null };
             run.Worker = workers.Adopt(activity, attempt, run.Order.Spec.Resources);
             Start(run, run.Order with { IsAdopted = true }, now, outbox);
             run.Note = campaign.NoteOf(activity.Index);

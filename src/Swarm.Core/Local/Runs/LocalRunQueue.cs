@@ -211,7 +211,7 @@ internal sealed partial class LocalRunQueue(
         {
             MayLogValue = state.Views.Protocol >= ProtocolVersion.LoggedValues && campaign.HasRoomForValues,
             Resumed = state.Ledger.Finder.FindElements(campaign, activity.Index),
-            Sizer = state.Ledger.JobSizerOf(campaign, activity.Index),
+            Sizer = state.Ledger.AgentSizerOf(campaign, activity.Index),
             KnownInputBytes = campaign.Sizes.InputBytesOf(activity.Index),
         };
         Run run = _runs[activity] = new Run(order, expected)
@@ -334,7 +334,8 @@ internal sealed partial class LocalRunQueue(
     }
 
     /// <summary>Records a run's progress.</summary>
-    internal void OnAdvanced(RunReport report)
+    /// <returns>Whether its inputs were measured, which may free memory.</returns>
+    internal bool OnAdvanced(RunReport report)
     {
         if (report.Used is not null)
         {
@@ -345,7 +346,38 @@ internal sealed partial class LocalRunQueue(
             run.State = report.State;
             run.Note = new StatusNote(report.Note, report.Facts);
             run.Checkpoint = report.Checkpoint ?? run.Checkpoint;
-            run.InputBytes = report.InputBytes > 0 ? report.InputBytes : run.InputBytes;
+            if (report.InputBytes > 0 && run.InputBytes == 0)
+            {
+                OnMeasured(run, report.InputBytes);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // The run has reserved its declared memory so far. Its executor derives the same limits from the order.
+    private void OnMeasured(Run run, long inputBytes)
+    {
+        (RunOrder order, ActivitySpec sized) = (run.Order, run.Order.SizedFor(inputBytes));
+        Resources spare = order.Spec.Resources.Minus(sized.Resources);
+        run.InputBytes = inputBytes;
+        run.ExpectedMicros = state.History.ExpectedMicros(
+            order.Graph, order.Activity.Index, settings.Capabilities.SpeedPermille, measuredBytes: inputBytes);
+        if (order.Sizer is null || run.IsParked || run.IsClusterJob)
+        {
+            return;
+        }
+
+        run.Order = order with { Adjusted = sized };
+        run.Reserved = run.Reserved?.Minus(spare);
+        if (run.Worker is { } worker)
+        {
+            workers.Release(worker, spare);
+        }
+        else
+        {
+            _used = _used.Minus(spare);
         }
     }
 
@@ -600,12 +632,12 @@ internal sealed partial class LocalRunQueue(
     /// <summary>One run.</summary>
     private sealed class Run(RunOrder order, long expectedMicros)
     {
-        internal RunOrder Order { get; } = order;
+        internal RunOrder Order { get; set; } = order;
 
         /// <summary>The attempt that it serves: its order's, or a later one that has continued it.</summary>
         internal Attempt Attempt { get; set; } = order.Attempt;
 
-        internal long ExpectedMicros { get; } = expectedMicros;
+        internal long ExpectedMicros { get; set; } = expectedMicros;
 
         internal ActivityState State { get; set; } = ActivityState.Assigned;
 

@@ -53,13 +53,15 @@ internal sealed partial class RunHistory(
     /// An activity's expected run time at a speed, in microseconds: its declared time corrected by the observed ratio
     /// for its kind, or else what like-named activities took if that may be used, or else the mean for its kind.
     /// </summary>
-    internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille, bool usesNames = true)
+    /// <remarks>An agent that has measured the inputs knows their size before the log does.</remarks>
+    internal long ExpectedMicros(
+        CampaignGraph graph, int index, int speedPermille, bool usesNames = true, long measuredBytes = 0)
     {
         bool hasRun = _kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics);
         bool isUndeclared = graph.Activities[index].ExpectedTime is null;
         long atSpeedOne = DeclaredMicros(graph, index) is { } declared
             ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
-            : (usesNames && isUndeclared ? LearnedMicros(graph, index, hasRun) : null)
+            : (usesNames && isUndeclared ? LearnedMicros(graph, index, hasRun, measuredBytes) : null)
                 ?? (statistics == default && isUndeclared ? unknownMicros : statistics.Micros);
         return atSpeedOne * 1000 / Math.Max(1, speedPermille);
     }
@@ -89,8 +91,9 @@ internal sealed partial class RunHistory(
     }
 
     // The campaign's own mean follows a changed program sooner, so it is preferred unless the input's size matters.
-    private long? LearnedMicros(CampaignGraph graph, int index, bool hasRun) =>
-        (!hasRun || graph.Activities[index].Inputs.Count > 0) && learned?.Invoke(graph, index) is ({ } runs, long bytes)
+    private long? LearnedMicros(CampaignGraph graph, int index, bool hasRun, long measuredBytes) =>
+        (!hasRun || graph.Activities[index].Inputs.Count > 0) && learned?.Invoke(graph, index) is ({ } runs, long known)
+        && (measuredBytes > 0 ? measuredBytes : known) is var bytes
         && (!hasRun ? runs.Time : bytes > 0 ? runs.GrowingTime : null) is { } time
             ? Math.Min(MaxMicros, time.ExpectedAt(bytes)) : null;
 

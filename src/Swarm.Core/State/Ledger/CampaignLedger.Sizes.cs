@@ -7,12 +7,10 @@ internal sealed partial class CampaignLedger
 {
     private bool HasSizes => _protocol >= ProtocolVersion.InputSizes;
 
-    /// <summary>What the agent of a batch job sizes it with after staging; null for other attempts.</summary>
-    internal RequestSizer? JobSizerOf(CampaignRecord campaign, int index) =>
-        IsSized(campaign, index) && BatchSystems.Include(campaign.Graph.Activities[index].Plugin)
-            ? SizerOf(campaign, index) : null;
+    /// <summary>What its agent sizes an attempt with after staging; null if that does not size it.</summary>
+    internal RequestSizer? AgentSizerOf(CampaignRecord campaign, int index) =>
+        IsSizedByAgent(campaign, index) ? SizerOf(campaign, index) : null;
 
-    // 0 if it reads something that only an agent can measure.
     private static long KnownInputBytes(CampaignRecord campaign, int index)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
@@ -27,10 +25,6 @@ internal sealed partial class CampaignLedger
             {
                 bytes += campaign.Graph.BytesAt(bundled.Path);
             }
-            else if (spec.InPlaceBytes == 0 || input.Ref is not DataRef.Uri { Scheme: "file" })
-            {
-                return 0;
-            }
         }
 
         return long.CreateSaturating(bytes);
@@ -42,6 +36,9 @@ internal sealed partial class CampaignLedger
     private bool IsSized(CampaignRecord campaign, int index) =>
         IsAutomatic(campaign, index) && !campaign.Sizes.IsFixed(index);
 
+    private bool IsSizedByAgent(CampaignRecord campaign, int index) =>
+        IsSized(campaign, index) && RequestSizer.IsLeftToAgent(campaign.Graph.Activities[index]);
+
     private RequestSizer SizerOf(CampaignRecord campaign, int index)
     {
         (SizeModel? memory, SizeModel? time) = _modelsOf(campaign, index);
@@ -52,13 +49,13 @@ internal sealed partial class CampaignLedger
     private void SizeReady(CampaignRecord campaign, int index)
     {
         ActivitySpec declared = campaign.Graph.Activities[index];
-        if (HasSizes && declared.Inputs.Count > 0)
+        if (HasSizes && declared.Inputs.Count > 0 && !RequestSizer.NeedsMeasuring(declared))
         {
             campaign.Sizes.SetInputBytes(index, KnownInputBytes(campaign, index));
         }
 
         // An attempt is sized once, because a proposal that was made for its first request may still be voted on.
-        if (IsSized(campaign, index) && !BatchSystems.Include(declared.Plugin) && !campaign.Activities[index].WasReady)
+        if (IsSized(campaign, index) && !IsSizedByAgent(campaign, index) && !campaign.Activities[index].WasReady)
         {
             campaign.Raise(index, SizerOf(campaign, index).Apply(declared, campaign.Sizes.InputBytesOf(index)));
         }
@@ -126,10 +123,8 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    // Only its agent knows what a batch job got.
     private RunLimits GrantedTo(CampaignRecord campaign, int index, ActivityOutcome.Failed failed) =>
-        IsSized(campaign, index) && BatchSystems.Include(campaign.Spec(index).Plugin)
-            ? failed.Figures.Granted : RunLimits.Of(campaign.Spec(index));
+        IsSizedByAgent(campaign, index) ? failed.Figures.Granted : RunLimits.Of(campaign.Spec(index));
 
     private long AtSpeedOne(CampaignRecord campaign, int index, long micros)
     {

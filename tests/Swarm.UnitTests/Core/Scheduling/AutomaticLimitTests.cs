@@ -35,7 +35,7 @@ public sealed class AutomaticLimitTests
     private readonly LogBuilder _log = new(memoryBytes: 8000 * Mib);
 
     [Theory]
-    [InlineData(ErrorCode.OutOfMemory, new long[] { 192 * Mib, 384 * Mib, 768 * Mib, 1000 * Mib })]
+    [InlineData(ErrorCode.OutOfMemory, new long[] { 150 * Mib, 300 * Mib, 600 * Mib, 1000 * Mib })]
     [InlineData(ErrorCode.TimedOut, new long[] { 5 * Minute, 10 * Minute, 20 * Minute, 30 * Minute })]
     public void A_limit_doubles_after_each_kill_and_fails_the_activity_only_at_the_declared_one(
         ErrorCode code, long[] limits)
@@ -69,21 +69,25 @@ public sealed class AutomaticLimitTests
         CampaignRecord next = SecondRun(s_sort);
         _log.Run(next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", RunFigures.None));
 
-        Assert.InRange(Limits(_log.Submit(s_ann, null, [s_sort])).MemoryBytes, 384 * Mib, 500 * Mib);
+        Assert.InRange(Limits(_log.Submit(s_ann, null, [s_sort])).MemoryBytes, 300 * Mib, 400 * Mib);
         Assert.Equal(RunLimits.Of(s_sort), Limits(_log.Submit(new CampaignOwner("bob", []), null, [s_sort])));
     }
 
-    [Fact]
-    public void A_batch_job_is_sized_by_its_agent_which_says_what_it_got()
+    [Theory]
+    [InlineData("slurm")]
+    [InlineData("noop")]
+    public void The_reader_of_a_URL_is_sized_by_its_agent_which_says_what_it_got(string plugin)
     {
-        CampaignRecord next = SecondRun(s_job);
-        RunLimits Sized(long bytes) => RunLimits.Of(_log.State.Ledger.JobSizerOf(next, 0)!.Apply(s_job, bytes));
+        CampaignRecord next = SecondRun(s_job with { Plugin = plugin });
+        RunOrder order = next.OrderOf(0, Attempt.First, _log.State.View);
+        RunLimits Sized(long bytes) =>
+            RunLimits.Of((order with { Sizer = _log.State.Ledger.AgentSizerOf(next, 0) }).SizedFor(bytes));
         void Kill(RunLimits granted) => _log.Run(
             next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.TimedOut, "killed", new() { Granted = granted }));
 
-        Assert.Equal(RunLimits.Of(s_job), Limits(next));
-        Assert.Equal(new RunLimits(192 * Mib, 5 * Minute), Sized(1000));
-        Assert.Equal(new RunLimits(352 * Mib, 9 * Minute), Sized(2000));
+        Assert.All([Limits(next), Sized(0), Sized(5000)], limits => Assert.Equal(RunLimits.Of(s_job), limits));
+        Assert.Equal(new RunLimits(150 * Mib, 5 * Minute), Sized(1000));
+        Assert.Equal(new RunLimits(300 * Mib, 9 * Minute), Sized(2000));
 
         Kill(Sized(1000));
         Assert.Equal(10 * Minute, Sized(1000).Micros);
