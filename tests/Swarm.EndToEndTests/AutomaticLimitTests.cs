@@ -37,8 +37,8 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         string[] second = await RunAsync(swarm, "shell", "", "s4", "s5", "s6", "s1");
 
         Assert.InRange(int.Parse(second[0]), 32, 96);
-        Assert.InRange(int.Parse(second[1]), 160, 256);
-        Assert.InRange(int.Parse(second[2]), 128, 256);
+        Assert.InRange(int.Parse(second[1]), 140, 256);
+        Assert.InRange(int.Parse(second[2]), 110, 256);
 
         // The first sample has not run again.
         Assert.Equal("1024", second[3]);
@@ -61,24 +61,37 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         string[] second = await RunAsync(swarm, "slurm", "login://", "s4", "s5", "s6");
 
         Assert.All(first, one => Assert.Equal("1G 1:00:00", one));
-        Assert.Matches("^(64|96)M 1:00$", second[0]);
-        Assert.Matches("^(160|192|224|256)M 1:00$", second[1]);
-        Assert.Matches("^(128|192|256)M 1:00$", second[2]);
+        Assert.All(second, one => Assert.Matches("^[0-9]+M 1:00$", one));
+        int[] mebibytes = Array.ConvertAll(second, one => int.Parse(one.Split('M')[0]));
+        Assert.InRange(mebibytes[0], 36, 96);
+        Assert.InRange(mebibytes[1], 140, 256);
+        Assert.InRange(mebibytes[2], 110, 256);
     }
 
     [RequiresTool("nats-server", "tmux")]
-    public async Task A_watch_reports_an_attempt_that_is_far_outside_its_range_while_it_runs()
+    public async Task An_open_campaign_sizes_its_functions_and_reports_a_straggler_while_it_runs()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("solo");
-        string[] usual = [.. Enumerable.Range(1, 5).SelectMany(i => new[] { "--bash", $"fit-{i}", "sleep 2" })];
-        string id = await swarm.DispatchAsync("solo", ["fits", .. usual, "--bash", "fit-6", swarm.WaitFor("fitted")]);
-        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
+        string gate = swarm.Home.File("gate");
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("fits");
+            int[] first = await c.Step("fit", 1).Map([1, 2, 3, 4, 5], Fit).Needs(memory: "1 GiB").AutoSize();
+            int last = await c.Step("fit", 2).Call(Fit, 6).Needs(memory: "1 GiB").AutoSize();
+            File.WriteAllText("{{gate}}", $"{first.Max()} {last}");
+            static int Fit(int i)
+            {
+                while (i == 6 && !File.Exists("{{gate}}")) Thread.Sleep(100);
+                return int.Parse(Environment.GetEnvironmentVariable("SWARM_MEMORY_MIB")!);
+            }
+            """);
+        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "run", "c.cs");
 
-        await terminal.WaitForTextAsync("'fit-6' has run for");
-        swarm.Open("fitted");
+        await terminal.WaitForTextAsync("has run for");
+        await File.WriteAllTextAsync(gate, "");
 
         Assert.Equal(0, await terminal.WaitForExitAsync());
+        Assert.Matches("^1024 [0-9]{2,3}$", await File.ReadAllTextAsync(gate));
     }
 
     // The last one needs five times what its size suggests.

@@ -46,7 +46,7 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
             using CancellationTokenSource limit = new(s_limit, time);
             using CancellationTokenSource either =
                 CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-            end = await new RemainingTime(client, summary.Id, time).EstimateAsync(either.Token);
+            (end, _) = await new RemainingTime(client, summary.Id, time).EstimateAsync(either.Token);
             cancellationToken.ThrowIfCancellationRequested();
         }
 
@@ -69,22 +69,22 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
             }
 
             long start = time.GetTimestamp();
-            DateTimeOffset? end = await EstimateAsync(cancellationToken);
-            took = end is null ? TimeSpan.Zero : time.GetElapsedTime(start);
+            (DateTimeOffset? end, bool hasRead) = await EstimateAsync(cancellationToken);
+            took = hasRead ? time.GetElapsedTime(start) : TimeSpan.Zero;
             report(end);
         }
     }
 
     // An estimate is optional, so an agent that is too old or does not answer is no error.
-    private async Task<DateTimeOffset?> EstimateAsync(CancellationToken cancellationToken)
+    private async Task<(DateTimeOffset? End, bool HasRead)> EstimateAsync(CancellationToken cancellationToken)
     {
         try
         {
-            // Nobody knows when an outage ends or what a program will add, and the trace does not show every wait.
+            // Nobody knows when an outage ends, and the trace does not show every wait.
             CampaignReport now = await client.ShowActivitiesAsync(campaign, new(Limit: 1), cancellationToken);
-            if (now.Summary.IsOpen || now.Waits.Any(wait => wait.Remedy.Length > 0))
+            if (now.Waits.Any(wait => wait.Remedy.Length > 0))
             {
-                return null;
+                return default;
             }
 
             _trace = _trace is null
@@ -92,12 +92,14 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
                 : await client.RefreshAsync(_trace, cancellationToken);
             Predictions predictions = await client.ReadPredictionsAsync(_trace, cancellationToken);
             await ReportStragglersAsync(_trace, predictions, cancellationToken);
-            return predictions.EstimateEnd(_trace) is { } estimate
-                ? time.GetUtcNow() + TimeSpan.FromMicroseconds(estimate.RemainingMicros) : null;
+
+            // Nobody knows what a program will add.
+            long? micros = now.Summary.IsOpen ? null : predictions.EstimateEnd(_trace)?.RemainingMicros;
+            return (micros is { } left ? time.GetUtcNow() + TimeSpan.FromMicroseconds(left) : null, true);
         }
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
         {
-            return null;
+            return default;
         }
     }
 

@@ -94,6 +94,23 @@ public sealed class AnomalyFindingTests
     }
 
     [Fact]
+    public void The_program_of_an_open_campaign_is_no_straggler()
+    {
+        _campaign.Program = ProgramState.Running;
+        _campaign.Begin(_campaign.Add(ProgramActivity.Name), "a");
+        _campaign.Now += 900;
+        AnalysisContext context = new()
+        {
+            Baselines = new Dictionary<ActivityKind, KindPrediction>
+            {
+                [new(ProgramActivity.Name, "shell")] = new(ScriptedCampaign.ModelOf(6, Second, Second), null),
+            },
+        };
+
+        Assert.Empty(StragglerRule.Running(_campaign.Trace(ActivityState.Running), context));
+    }
+
+    [Fact]
     public void An_agent_that_becomes_slower_is_one_finding_with_its_stragglers_under_it()
     {
         Run(30, (agent, round) => agent == "b" && round >= 20 ? 40 : 10, "a", "b", "c");

@@ -36,6 +36,8 @@ internal sealed class ScriptedCampaign
 
     internal bool IsFromPegasus { get; init; }
 
+    internal ProgramState Program { get; set; }
+
     internal static long At(double seconds) => Start + (long)(seconds * Second);
 
     /// <summary>Runs that are all alike, but for one.</summary>
@@ -124,7 +126,7 @@ internal sealed class ScriptedCampaign
     }
 
     internal CampaignTrace Trace(ActivityState state = ActivityState.Failed) =>
-        new CampaignTrace(Id, "test", _activities) { IsFromPegasus = IsFromPegasus }
+        new CampaignTrace(Id, "test", _activities) { IsFromPegasus = IsFromPegasus, Program = Program }
             .With([.. _changes, new TraceChange(At(Now), -1, state)]);
 
     internal IReadOnlyList<Finding> Findings(
