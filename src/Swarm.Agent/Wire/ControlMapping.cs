@@ -31,6 +31,8 @@ internal static class ControlMapping
             Usage = ModelCodec.Encode(figures.Usage),
             Reused = figures.IsReused,
             Worker = figures.Worker ?? "",
+            GrantedMemoryBytes = figures.Granted.MemoryBytes,
+            GrantedMicros = figures.Granted.Micros,
         };
     }
 }

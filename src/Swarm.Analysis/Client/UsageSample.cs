@@ -11,13 +11,19 @@ public sealed record UsageSample(long AgeMicros, long LengthMicros, double Cpu, 
 {
     private const int MaxSamples = 120;
 
+    /// <summary>The automatic memory of the attempt; 0 if it has none.</summary>
+    internal long GrantedMemoryBytes { get; init; }
+
     /// <summary>Reads the samples of an attempt, oldest first; none unless it runs on its agent's host.</summary>
     public static async Task<IReadOnlyList<UsageSample>> ReadAsync(
-        SwarmClient client, string campaign, int activity, int attempt, CancellationToken cancellationToken) =>
-        Of((await client.Connection.CallAsync(
+        SwarmClient client, string campaign, int activity, int attempt, CancellationToken cancellationToken)
+    {
+        V1.AttemptUsageReply reply = await client.Connection.CallAsync(
             (control, request, options) => control.ReadAttemptUsageAsync(request, options),
             new V1.AttemptUsageRequest { Campaign = campaign, Activity = activity, Attempt = attempt },
-            cancellationToken)).Samples);
+            cancellationToken);
+        return Array.ConvertAll(Of(reply.Samples), one => one with { GrantedMemoryBytes = reply.GrantedMemoryBytes });
+    }
 
     internal static UsageSample[] Of(IEnumerable<V1.UsageSample> wire) =>
     [

@@ -20,6 +20,7 @@ public static class CampaignAnalyzer
         findings.AddRange(BadAgentRule.Find(scope, setbacks, successes));
         findings.AddRange(new FailedActivityRule(scope, successes).Find(setbacks));
         findings.AddRange(CanceledRule.Find(scope));
+        findings.AddRange(UndersizedRule.Find(scope));
         findings.AddRange(ProgramRule.Find(scope));
         findings.AddRange(ResultRule.Find(scope));
         findings.AddRange(OutageRule.Find(scope));

@@ -36,6 +36,15 @@ public static class AttemptFigures
         attempt.Outcome() is not (AttemptOutcome.Open or AttemptOutcome.ReuseCheck)
         && !(activity.State == ActivityState.Completed && ReferenceEquals(attempt, activity.Latest));
 
+    /// <summary>Its memory request and its time limit: the automatic ones that it got, or else the declared.</summary>
+    internal static (long MemoryBytes, long LimitMicros) RequestOf(this TracedAttempt attempt, TracedActivity activity)
+    {
+        RunLimits granted = attempt.Figures?.Granted ?? default;
+        return (
+            granted.MemoryBytes > 0 ? granted.MemoryBytes : activity.Definition.Needs.MemoryBytes,
+            granted.Micros > 0 ? granted.Micros : activity.Definition.TimeLimitMicros);
+    }
+
     /// <summary>Whether it exceeded an automatic limit that was below the declared one.</summary>
     internal static bool WasUndersized(this TracedAttempt attempt, TracedActivity activity) =>
         attempt.Figures?.Granted.ExceededBy(attempt.Code) is > 0 and long limit

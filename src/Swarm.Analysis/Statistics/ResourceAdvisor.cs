@@ -22,7 +22,7 @@ internal static class ResourceAdvisor
     internal static ResourceUse Of(
         ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindPrediction? baseline, long nowMicros)
     {
-        ResourceUse whole = Compare(kind, activities, baseline, nowMicros);
+        ResourceUse whole = WithGranted(Compare(kind, activities, baseline, nowMicros), activities);
         TracedActivity[][] requests =
         [
             .. activities.GroupBy(one => (one.Definition.Needs, one.Definition.TimeLimitMicros))
@@ -49,6 +49,23 @@ internal static class ResourceAdvisor
             SuggestedTimeLimitMicros = 0,
             Suggestion = string.Join("; ", advice.Take(MaxRequestsShown))
                 + (advice.Length > MaxRequestsShown ? $"; and {advice.Length - MaxRequestsShown} more" : ""),
+        };
+    }
+
+    // Advice is about what is declared, but the figures show what the attempts got.
+    private static ResourceUse WithGranted(ResourceUse use, IReadOnlyList<TracedActivity> activities)
+    {
+        (long MemoryBytes, long LimitMicros)[] got = !activities.Any(one => one.Definition.Ceiling != default) ? [] :
+        [
+            .. from activity in activities
+               from attempt in activity.Attempts
+               where attempt.Figures is { IsReused: false, RunMicros: > 0 }
+               select attempt.RequestOf(activity),
+        ];
+        return got.Length == 0 ? use : use with
+        {
+            Requested = use.Requested with { MemoryBytes = got.Max(one => one.MemoryBytes) },
+            TimeLimitMicros = got.Max(one => one.LimitMicros),
         };
     }
 

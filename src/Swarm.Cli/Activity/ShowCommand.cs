@@ -39,6 +39,8 @@ internal static class ShowCommand
         (ActivitySummary summary, CallDetails? call) = (report.Summary, report.Call);
         string fetchLine = Leftovers.FetchLine(campaign) + context.AgentFlag;
         bool hidesEncoding = report.IsOfFunction && context.Form == OutputForm.Table;
+        RunLimits granted = report.History.LastOrDefault(
+            change => change.Attempt == summary.Attempt && change.Cost.Granted != default)?.Cost.Granted ?? default;
         return new Report()
             .Field("activity", "activity", summary.Name)
             .Field("index", "index", new Cell((long)summary.Index, $"@{summary.Index}"))
@@ -65,6 +67,8 @@ internal static class ShowCommand
             .Field("ranMicros", "ran", Cell.Of(summary.Ran))
             .Field("cpuMicros", "CPU time", Cell.Of(TimeSpan.FromMicroseconds(summary.Usage.CpuMicros)))
             .Field("peakMemoryBytes", "memory", Cell.Bytes(summary.Usage.PeakMemoryBytes))
+            .Field("automaticMemoryBytes", "automatic memory", Cell.Bytes(granted.MemoryBytes))
+            .Field("automaticLimitMicros", "automatic time", Cell.Of(TimeSpan.FromMicroseconds(granted.Micros)))
             .Field("readBytes", "read", Cell.Bytes(summary.Usage.ReadBytes))
             .Field("writtenBytes", "written", Cell.Bytes(summary.Usage.WrittenBytes))
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))

@@ -89,6 +89,7 @@ internal static class CampaignMapper
             Usage = ModelCodec.Decode(wire.Usage),
             IsReused = wire.Reused,
             Environment = wire.Worker.Length > 0 ? Model.RunFigures.None.OnWorker(wire.Worker).Environment : "",
+            Granted = new(wire.GrantedMemoryBytes, wire.GrantedMicros),
         })
     {
         Facts = FactsCodec.OfMessage(wire.Facts, Of(wire.Code), wire.Message),

@@ -128,7 +128,7 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
-    public void Automatic_requests_are_charged_for_a_kill_which_is_no_finding_and_no_reason_for_advice()
+    public void Automatic_requests_are_charged_for_a_kill_which_is_a_warning_but_no_reason_for_advice()
     {
         (_campaign.Ceiling, _campaign.Granted) = (new(16L << 30, 0), new(1L << 30, 0));
         int work = _campaign.Add("work", new Resources(1000, 16L << 30));
@@ -140,8 +140,10 @@ public sealed class CampaignStatisticsTests
 
         Assert.Equal((2, 1), (saved.Attempts, saved.TooSmall));
         Assert.Equal(0.75, saved.SavedMemory!.Value, 6);
-        Assert.Empty(CampaignStatistics.Of(_campaign.Trace()).Resources[0].Suggestion);
-        Assert.Empty(_campaign.Findings(ActivityState.Completed));
+        Assert.True(CampaignStatistics.Of(_campaign.Trace()).Resources
+            is [{ Suggestion: "", Requested.MemoryBytes: 2L << 30 }]);
+        Assert.True(_campaign.Findings(ActivityState.Completed)
+            is [{ Rule: "undersized", Evidence: "'work' was killed at its automatic limit of 1 GiB" }]);
     }
 
     [Fact]

@@ -65,9 +65,10 @@ internal sealed class AttemptUsageReader(
         V1.AttemptUsageReply reply = new();
         if (CampaignId.TryParse(request.Campaign, out CampaignId campaign) && request.Attempt > 0)
         {
-            reply.Samples.AddRange(UsageCodec.Encode(
-                await runner.ReadSamplesAsync(new ActivityId(campaign, request.Activity), new Attempt(request.Attempt))
-                    .WaitAsync(cancellationToken)));
+            (ActivityId activity, Attempt attempt) = (new(campaign, request.Activity), new(request.Attempt));
+            reply.GrantedMemoryBytes = runner.GrantedTo(activity, attempt).MemoryBytes;
+            reply.Samples.AddRange(
+                UsageCodec.Encode(await runner.ReadSamplesAsync(activity, attempt).WaitAsync(cancellationToken)));
         }
 
         return reply;

@@ -237,6 +237,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _runs.GetValueOrDefault((activity, attempt))?.Scope.Sampled?.ReadSamplesAsync()
         ?? Task.FromResult<UsageSample[]>([]);
 
+    /// <summary>An attempt's automatic limits; none if they are unknown.</summary>
+    internal RunLimits GrantedTo(ActivityId activity, Attempt attempt) =>
+        _runs.GetValueOrDefault((activity, attempt))?.Scope.Meter.Figures.Granted ?? default;
+
     /// <summary>Begins to fetch the inputs of an attempt that has not started.</summary>
     internal void Prefetch(RunOrder order)
     {
