@@ -5,8 +5,7 @@ namespace Swarm.Model;
 /// <param name="Memory">The peak memory of earlier runs; null if none was measured.</param>
 /// <param name="Time">Their run times at speed 1; null if there are none.</param>
 /// <param name="SpeedPermille">The speed of the slowest agent.</param>
-/// <param name="Floor">The least that it gets, because it was killed with less.</param>
-internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int SpeedPermille, RunLimits Floor)
+internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int SpeedPermille)
 {
     // Run times vary with the load of a host, and so get more headroom. Batch systems count in minutes.
     private const int MemoryPercent = 110;
@@ -56,16 +55,15 @@ internal sealed record RequestSizer(SizeModel? Memory, SizeModel? Time, int Spee
     internal ActivitySpec Apply(ActivitySpec declared, long inputBytes)
     {
         (ActivitySpec sized, RunLimits ceiling) = (declared, RunLimits.Of(declared));
-        if (Memory?.At(inputBytes) is { IsGuess: false } memory
-            && Math.Max(Floor.MemoryBytes, MemoryFor(memory)) is var bytes
+        if (Memory?.At(inputBytes) is { IsGuess: false } memory && MemoryFor(memory) is var bytes
             && bytes < ceiling.MemoryBytes)
         {
             sized = sized with { Resources = sized.Resources with { MemoryBytes = bytes } };
         }
 
         if (Time?.At(inputBytes) is { IsGuess: false } time
-            && RoundUp(time.High * TimePercent * 10 / Math.Max(1, SpeedPermille), TimeStepMicros) is var wanted
-            && Math.Max(Floor.Micros, wanted) is var micros && micros < ceiling.Micros)
+            && RoundUp(time.High * TimePercent * 10 / Math.Max(1, SpeedPermille), TimeStepMicros) is var micros
+            && micros < ceiling.Micros)
         {
             TimeSpan limit = TimeSpan.FromTicks(micros * TimeSpan.TicksPerMicrosecond);
             sized = BatchSystems.Include(declared.Plugin)

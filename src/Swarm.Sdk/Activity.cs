@@ -313,7 +313,7 @@ public sealed partial class Activity
     /// <see cref="Needs"/> and <see cref="Within"/> declare is the request of the first run, and the most that it gets.
     /// </summary>
     /// <remarks>
-    /// An attempt that is killed below the declared limit runs again with twice as much, without using a retry. For a
+    /// An attempt that is killed below the declared limit runs again with that limit, without using a retry. For a
     /// batch job, the time is its walltime. The time of an activity with a checkpoint is not sized. The activity is not
     /// sent to a linked site.
     /// </remarks>

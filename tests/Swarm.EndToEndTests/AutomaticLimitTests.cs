@@ -27,7 +27,7 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         """";
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_sizes_by_the_input_doubles_after_a_kill_and_keeps_its_cache()
+    public async Task An_agent_sizes_by_the_input_gives_all_after_a_kill_and_keeps_its_cache()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("solo", "--config", swarm.Home.File("solo.yaml", "{cores: 3, memoryMib: 4000}"));
@@ -38,13 +38,13 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
 
         Assert.InRange(int.Parse(second[0]), 32, 96);
         Assert.InRange(int.Parse(second[1]), 140, 256);
-        Assert.InRange(int.Parse(second[2]), 110, 256);
+        Assert.Equal("1024", second[2]);
 
         // The first sample has not run again.
         Assert.Equal("1024", second[3]);
         JsonElement saved = (await swarm.JsonAsync("campaign", "stats", "last")).GetProperty("automatic")[0];
-        Assert.InRange(saved.GetProperty("tooSmall").GetInt32(), 1, 2);
-        Assert.InRange(saved.GetProperty("savedMemoryPercent").GetInt32(), 60, 95);
+        Assert.Equal(1, saved.GetProperty("tooSmall").GetInt32());
+        Assert.InRange(saved.GetProperty("savedMemoryPercent").GetInt32(), 30, 80);
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
@@ -61,11 +61,16 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         string[] second = await RunAsync(swarm, "slurm", "login://", "s4", "s5", "s6");
 
         Assert.All(first, one => Assert.Equal("1G 1:00:00", one));
-        Assert.All(second, one => Assert.Matches("^[0-9]+M 1:00$", one));
-        int[] mebibytes = Array.ConvertAll(second, one => int.Parse(one.Split('M')[0]));
+        Assert.All(second[..2], one => Assert.Matches("^[0-9]+M 1:00$", one));
+        int[] mebibytes = Array.ConvertAll(second[..2], one => int.Parse(one.Split('M')[0]));
         Assert.InRange(mebibytes[0], 36, 96);
         Assert.InRange(mebibytes[1], 140, 256);
-        Assert.InRange(mebibytes[2], 110, 256);
+        Assert.Equal("1G 1:00:00", second[2]);
+        JsonElement shown = await swarm.JsonAsync("activity", "show", "last/hold-s4");
+        Assert.Equal(mebibytes[0] << 20, shown.GetProperty("automaticMemoryBytes").GetInt32());
+        Assert.Matches(
+            @"exceeded its automatic memory of \d+ MiB; running it again with the declared request""",
+            (await swarm.JsonAsync("activity", "show", "last/hold-s6")).GetRawText());
     }
 
     [RequiresTool("nats-server", "tmux")]

@@ -36,9 +36,9 @@ public sealed class WorkerSizingTests
         Assert.InRange(await GrantedAsync(second, 2), 32, 64);
         Assert.Equal(600, await GrantedAsync(second, 4));
 
-        // The worker enforces the lowered limit.
+        // The worker enforces the lowered limit, so this one has to run again.
         CampaignId third = await lender.SubmitAsync(
             Sort(5, "small", "{ head -c 40M /dev/zero; sleep 2; } | tail -c 40M > /dev/null || exit"));
-        Assert.InRange(await GrantedAsync(third, 5), 64, 128);
+        Assert.Equal(600, await GrantedAsync(third, 5));
     }
 }

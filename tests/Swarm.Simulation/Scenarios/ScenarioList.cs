@@ -359,7 +359,7 @@ internal static class ScenarioList
             [
                 ("the first run gets what it declares", runs => Count(runs, "sort-a", 0, 3) == 1),
                 ("the second run shares the agent", runs => Count(runs, "sort-b", 30, 33) == 3),
-                ("a killed attempt is tried again with twice as much", runs => Count(runs, "sort-b3", 37, 41) == 1),
+                ("a killed attempt is tried again as declared", runs => Count(runs, "sort-b3", 33, 37) == 1),
                 ("one that fails by itself gets what it declares", runs => Count(runs, "sort-d", 83, 87) == 1),
                 ("another owner's runs do not count", runs => Count(runs, "sort-c", 60, 63) == 1),
             ],

@@ -513,8 +513,9 @@ internal sealed class ScriptedLog
         _log.Run(Submit("measured", null, [sized]).Graph, 0, _b, new ActivityOutcome.Succeeded(Files(3), figures));
         CampaignRecord next = Submit("automatic", null, [sized]);
         _log.Run(next.Graph, 0, _b, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", figures));
-        _log.Run(next.Graph, 0, _b, new ActivityOutcome.Failed(ErrorCode.TimedOut, "stopped", figures));
-        Assert.True(next.Sizes.FloorOf(0) is { MemoryBytes: > 0, Micros: > 0 });
+        CampaignRecord last = Submit("stopped", null, [sized]);
+        _log.Run(last.Graph, 0, _b, new ActivityOutcome.Failed(ErrorCode.TimedOut, "stopped", figures));
+        Assert.True(next.Sizes.IsFixed(0) && last.Sizes.IsFixed(0));
         TakeSnapshot();
     }
 

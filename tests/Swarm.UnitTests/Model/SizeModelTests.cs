@@ -81,8 +81,7 @@ public sealed class SizeModelTests
         string plugin, long size, int speed, long mebibytes, int minutes)
     {
         RequestSizer sizer = new(
-            Of(s_sizes.Select(one => (one, one * Mib))), Of(s_sizes.Select(one => (one, one * Minute / 100))), speed,
-            default);
+            Of(s_sizes.Select(one => (one, one * Mib))), Of(s_sizes.Select(one => (one, one * Minute / 100))), speed);
 
         ActivitySpec sized = sizer.Apply(Declared(plugin), size);
 
@@ -97,7 +96,7 @@ public sealed class SizeModelTests
     [InlineData(40, 2, 32)]
     public void The_headroom_of_memory_shrinks_with_more_runs_to_a_minimum(int runs, long peakMib, long requestMib)
     {
-        RequestSizer sizer = new(Of(Enumerable.Repeat((0L, peakMib * Mib), runs)), null, 1000, default);
+        RequestSizer sizer = new(Of(Enumerable.Repeat((0L, peakMib * Mib), runs)), null, 1000);
 
         Assert.Equal(requestMib * Mib, sizer.Apply(Declared("shell"), 0).Resources.MemoryBytes);
     }
@@ -109,7 +108,7 @@ public sealed class SizeModelTests
     {
         ActivitySpec declared = Declared("shell");
 
-        Assert.Same(declared, new RequestSizer(Of([(size, 1)]), Of([(size, 1)]), 1000, default).Apply(declared, 5));
+        Assert.Same(declared, new RequestSizer(Of([(size, 1)]), Of([(size, 1)]), 1000).Apply(declared, 5));
     }
 
     private static ActivitySpec Declared(string plugin) => new()

@@ -43,7 +43,7 @@ internal sealed partial class CampaignLedger
     {
         (SizeModel? memory, SizeModel? time) = _modelsOf(campaign, index);
         int slowest = View.Members.Min(member => (int?)member.Capabilities.SpeedPermille) ?? 1000;
-        return new RequestSizer(memory, time, slowest, campaign.Sizes.FloorOf(index));
+        return new RequestSizer(memory, time, slowest);
     }
 
     private void SizeReady(CampaignRecord campaign, int index)
@@ -70,43 +70,47 @@ internal sealed partial class CampaignLedger
             : figures with { InputBytes = 0, Granted = IsAutomatic(campaign, index) ? figures.Granted : default };
 
     /// <summary>
-    /// Starts the next attempt after a failure that an automatic limit may have caused. That is the fault of neither
-    /// the activity nor the agent, so it costs no retry.
+    /// Gives an activity its declared limits for good once its program has failed, because the earlier runs may not
+    /// apply to it. If a lower limit may have been the cause, the next attempt starts now, and costs no retry.
     /// </summary>
     private bool TryEnlarge(CampaignRecord campaign, int index, ActivityOutcome.Failed failed, ApplyResult applied)
     {
-        if (!IsSized(campaign, index))
+        // A program that lacks memory is not always killed: it may as well exit with an error of its own.
+        bool isKill = failed.Code is ErrorCode.OutOfMemory or ErrorCode.TimedOut;
+        bool isOfProgram = failed.Figures.RunMicros > 0 && failed.Code.IsRetryable() && !failed.Code.IsInfrastructure();
+        if (!IsSized(campaign, index) || !(isKill || isOfProgram))
         {
             return false;
         }
 
+        // An agent that was restarted meanwhile reports 0 as granted.
         ActivitySpec declared = campaign.Graph.Activities[index];
         (RunLimits granted, RunLimits ceiling) = (GrantedTo(campaign, index, failed), RunLimits.Of(declared));
-        if (campaign.Sizes.TryRaise(index, failed.Code, granted, ceiling))
+        campaign.Sizes.Fix(index);
+        campaign.Raise(index, declared);
+        if (granted.ExceededBy(failed.Code) < ceiling.ExceededBy(failed.Code))
         {
-            string limit = failed.Code == ErrorCode.OutOfMemory ? "memory" : "time";
-            Retry(campaign, index, failed, $"; retrying with more {limit}", applied);
+            // The plugin's message would advise to declare more, which does not help.
+            failed = failed with { Message = $"exceeded its automatic {NameLimit(granted, failed.Code)}" };
+            Retry(campaign, index, failed, "; running it again with the declared request", applied);
             return true;
         }
 
-        // A program that lacks memory is not always killed: it may as well exit with an error of its own.
-        bool isOfProgram = failed.Figures.RunMicros > 0 && failed.Code.IsRetryable() && !failed.Code.IsInfrastructure();
-        if (isOfProgram && campaign.Sizes.TryRestore(index, granted, ceiling))
+        if (isOfProgram && granted.MemoryBytes < ceiling.MemoryBytes)
         {
             Retry(campaign, index, failed, "; retrying with the declared memory, in case it had too little", applied);
             return true;
         }
 
-        // The declared limit was too small too, so its retry policy takes over from there.
-        if (failed.Code is ErrorCode.OutOfMemory or ErrorCode.TimedOut
-            && declared.RetryPolicy is { MemoryPercent: > 100 } or { TimePercent: > 100 })
-        {
-            campaign.Sizes.Fix(index);
-            campaign.Raise(index, declared);
-        }
-
         return false;
     }
+
+    private static string NameLimit(RunLimits granted, ErrorCode exceeded) => exceeded switch
+    {
+        _ when granted == default => "request",
+        ErrorCode.OutOfMemory => $"memory of {granted.MemoryBytes >> 20} MiB",
+        _ => $"time limit of {granted.Micros / 60_000_000} min",
+    };
 
     private void LearnFromKill(CampaignRecord campaign, int index, ActivityOutcome.Failed failed, ApplyResult applied)
     {

@@ -35,9 +35,9 @@ public sealed class AutomaticLimitTests
     private readonly LogBuilder _log = new(memoryBytes: 8000 * Mib);
 
     [Theory]
-    [InlineData(ErrorCode.OutOfMemory, new long[] { 150 * Mib, 300 * Mib, 600 * Mib, 1000 * Mib })]
-    [InlineData(ErrorCode.TimedOut, new long[] { 5 * Minute, 10 * Minute, 20 * Minute, 30 * Minute })]
-    public void A_limit_doubles_after_each_kill_and_fails_the_activity_only_at_the_declared_one(
+    [InlineData(ErrorCode.OutOfMemory, new long[] { 150 * Mib, 1000 * Mib })]
+    [InlineData(ErrorCode.TimedOut, new long[] { 5 * Minute, 30 * Minute })]
+    public void A_kill_leads_to_the_declared_limit_and_fails_the_activity_only_at_that(
         ErrorCode code, long[] limits)
     {
         CampaignRecord next = SecondRun(s_sort);
@@ -55,7 +55,7 @@ public sealed class AutomaticLimitTests
     public void A_retry_policy_goes_on_from_the_declared_limit()
     {
         CampaignRecord next = SecondRun(s_sort with { Retries = 1, RetryPolicy = new(MemoryPercent: 300) });
-        for (int kills = 0; kills < 4; kills++)
+        for (int kills = 0; kills < 2; kills++)
         {
             _log.Run(next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", RunFigures.None));
         }
@@ -89,12 +89,9 @@ public sealed class AutomaticLimitTests
         Assert.Equal(new RunLimits(150 * Mib, 5 * Minute), Sized(1000));
         Assert.Equal(new RunLimits(300 * Mib, 9 * Minute), Sized(2000));
 
-        Kill(Sized(1000));
-        Assert.Equal(10 * Minute, Sized(1000).Micros);
-
-        // An agent that was restarted meanwhile does not know.
-        Kill(default);
-        Assert.Equal(30 * Minute, Sized(1000).Micros);
+        // An agent that was restarted meanwhile does not know what it has granted.
+        Kill(plugin == "slurm" ? default : Sized(1000));
+        Assert.Equal((ActivityState.Queued, RunLimits.Of(s_job)), (next.Activities[0].State, Sized(1000)));
         Kill(default);
         Assert.Equal(ActivityState.Failed, next.State);
     }
