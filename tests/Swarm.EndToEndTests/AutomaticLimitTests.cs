@@ -27,7 +27,7 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         """";
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_sizes_by_the_input_doubles_after_a_kill_and_keeps_its_cache()
+    public async Task An_agent_sizes_by_the_input_gives_all_after_a_kill_and_keeps_its_cache()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("solo", "--config", swarm.Home.File("solo.yaml", "{cores: 3, memoryMib: 4000}"));
@@ -37,14 +37,14 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         string[] second = await RunAsync(swarm, "shell", "", "s4", "s5", "s6", "s1");
 
         Assert.InRange(int.Parse(second[0]), 32, 96);
-        Assert.InRange(int.Parse(second[1]), 160, 256);
-        Assert.InRange(int.Parse(second[2]), 128, 256);
+        Assert.InRange(int.Parse(second[1]), 140, 256);
+        Assert.Equal("1024", second[2]);
 
         // The first sample has not run again.
         Assert.Equal("1024", second[3]);
         JsonElement saved = (await swarm.JsonAsync("campaign", "stats", "last")).GetProperty("automatic")[0];
-        Assert.InRange(saved.GetProperty("tooSmall").GetInt32(), 1, 2);
-        Assert.InRange(saved.GetProperty("savedMemoryPercent").GetInt32(), 60, 95);
+        Assert.Equal(1, saved.GetProperty("tooSmall").GetInt32());
+        Assert.InRange(saved.GetProperty("savedMemoryPercent").GetInt32(), 30, 80);
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
@@ -61,24 +61,42 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         string[] second = await RunAsync(swarm, "slurm", "login://", "s4", "s5", "s6");
 
         Assert.All(first, one => Assert.Equal("1G 1:00:00", one));
-        Assert.Matches("^(64|96)M 1:00$", second[0]);
-        Assert.Matches("^(160|192|224|256)M 1:00$", second[1]);
-        Assert.Matches("^(128|192|256)M 1:00$", second[2]);
+        Assert.All(second[..2], one => Assert.Matches("^[0-9]+M 1:00$", one));
+        int[] mebibytes = Array.ConvertAll(second[..2], one => int.Parse(one.Split('M')[0]));
+        Assert.InRange(mebibytes[0], 36, 96);
+        Assert.InRange(mebibytes[1], 140, 256);
+        Assert.Equal("1G 1:00:00", second[2]);
+        JsonElement shown = await swarm.JsonAsync("activity", "show", "last/hold-s4");
+        Assert.Equal(mebibytes[0] << 20, shown.GetProperty("automaticMemoryBytes").GetInt32());
+        Assert.Matches(
+            @"exceeded its automatic memory of \d+ MiB; running it again with the declared request""",
+            (await swarm.JsonAsync("activity", "show", "last/hold-s6")).GetRawText());
     }
 
     [RequiresTool("nats-server", "tmux")]
-    public async Task A_watch_reports_an_attempt_that_is_far_outside_its_range_while_it_runs()
+    public async Task An_open_campaign_sizes_its_functions_and_reports_a_straggler_while_it_runs()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("solo");
-        string[] usual = [.. Enumerable.Range(1, 5).SelectMany(i => new[] { "--bash", $"fit-{i}", "sleep 2" })];
-        string id = await swarm.DispatchAsync("solo", ["fits", .. usual, "--bash", "fit-6", swarm.WaitFor("fitted")]);
-        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
+        string gate = swarm.Home.File("gate");
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("fits");
+            int[] first = await c.Step("fit", 1).Map([1, 2, 3, 4, 5], Fit).Needs(memory: "1 GiB").AutoSize();
+            int last = await c.Step("fit", 2).Call(Fit, 6).Needs(memory: "1 GiB").AutoSize();
+            File.WriteAllText("{{gate}}", $"{first.Max()} {last}");
+            static int Fit(int i)
+            {
+                while (i == 6 && !File.Exists("{{gate}}")) Thread.Sleep(100);
+                return int.Parse(Environment.GetEnvironmentVariable("SWARM_MEMORY_MIB")!);
+            }
+            """);
+        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "run", "c.cs");
 
-        await terminal.WaitForTextAsync("'fit-6' has run for");
-        swarm.Open("fitted");
+        await terminal.WaitForTextAsync("has run for");
+        await File.WriteAllTextAsync(gate, "");
 
         Assert.Equal(0, await terminal.WaitForExitAsync());
+        Assert.Matches("^1024 [0-9]{2,3}$", await File.ReadAllTextAsync(gate));
     }
 
     // The last one needs five times what its size suggests.

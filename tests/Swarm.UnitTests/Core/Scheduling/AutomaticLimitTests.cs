@@ -35,9 +35,9 @@ public sealed class AutomaticLimitTests
     private readonly LogBuilder _log = new(memoryBytes: 8000 * Mib);
 
     [Theory]
-    [InlineData(ErrorCode.OutOfMemory, new long[] { 192 * Mib, 384 * Mib, 768 * Mib, 1000 * Mib })]
-    [InlineData(ErrorCode.TimedOut, new long[] { 5 * Minute, 10 * Minute, 20 * Minute, 30 * Minute })]
-    public void A_limit_doubles_after_each_kill_and_fails_the_activity_only_at_the_declared_one(
+    [InlineData(ErrorCode.OutOfMemory, new long[] { 150 * Mib, 1000 * Mib })]
+    [InlineData(ErrorCode.TimedOut, new long[] { 5 * Minute, 30 * Minute })]
+    public void A_kill_leads_to_the_declared_limit_and_fails_the_activity_only_at_that(
         ErrorCode code, long[] limits)
     {
         CampaignRecord next = SecondRun(s_sort);
@@ -55,7 +55,7 @@ public sealed class AutomaticLimitTests
     public void A_retry_policy_goes_on_from_the_declared_limit()
     {
         CampaignRecord next = SecondRun(s_sort with { Retries = 1, RetryPolicy = new(MemoryPercent: 300) });
-        for (int kills = 0; kills < 4; kills++)
+        for (int kills = 0; kills < 2; kills++)
         {
             _log.Run(next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", RunFigures.None));
         }
@@ -69,28 +69,29 @@ public sealed class AutomaticLimitTests
         CampaignRecord next = SecondRun(s_sort);
         _log.Run(next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.OutOfMemory, "killed", RunFigures.None));
 
-        Assert.InRange(Limits(_log.Submit(s_ann, null, [s_sort])).MemoryBytes, 384 * Mib, 500 * Mib);
+        Assert.InRange(Limits(_log.Submit(s_ann, null, [s_sort])).MemoryBytes, 300 * Mib, 400 * Mib);
         Assert.Equal(RunLimits.Of(s_sort), Limits(_log.Submit(new CampaignOwner("bob", []), null, [s_sort])));
     }
 
-    [Fact]
-    public void A_batch_job_is_sized_by_its_agent_which_says_what_it_got()
+    [Theory]
+    [InlineData("slurm")]
+    [InlineData("noop")]
+    public void The_reader_of_a_URL_is_sized_by_its_agent_which_says_what_it_got(string plugin)
     {
-        CampaignRecord next = SecondRun(s_job);
-        RunLimits Sized(long bytes) => RunLimits.Of(_log.State.Ledger.JobSizerOf(next, 0)!.Apply(s_job, bytes));
+        CampaignRecord next = SecondRun(s_job with { Plugin = plugin });
+        RunOrder order = next.OrderOf(0, Attempt.First, _log.State.View);
+        RunLimits Sized(long bytes) =>
+            RunLimits.Of((order with { Sizer = _log.State.Ledger.AgentSizerOf(next, 0) }).SizedFor(bytes));
         void Kill(RunLimits granted) => _log.Run(
             next.Graph, 0, new ActivityOutcome.Failed(ErrorCode.TimedOut, "killed", new() { Granted = granted }));
 
-        Assert.Equal(RunLimits.Of(s_job), Limits(next));
-        Assert.Equal(new RunLimits(192 * Mib, 5 * Minute), Sized(1000));
-        Assert.Equal(new RunLimits(352 * Mib, 9 * Minute), Sized(2000));
+        Assert.All([Limits(next), Sized(0), Sized(5000)], limits => Assert.Equal(RunLimits.Of(s_job), limits));
+        Assert.Equal(new RunLimits(150 * Mib, 5 * Minute), Sized(1000));
+        Assert.Equal(new RunLimits(300 * Mib, 9 * Minute), Sized(2000));
 
-        Kill(Sized(1000));
-        Assert.Equal(10 * Minute, Sized(1000).Micros);
-
-        // An agent that was restarted meanwhile does not know.
-        Kill(default);
-        Assert.Equal(30 * Minute, Sized(1000).Micros);
+        // An agent that was restarted meanwhile does not know what it has granted.
+        Kill(plugin == "slurm" ? default : Sized(1000));
+        Assert.Equal((ActivityState.Queued, RunLimits.Of(s_job)), (next.Activities[0].State, Sized(1000)));
         Kill(default);
         Assert.Equal(ActivityState.Failed, next.State);
     }
