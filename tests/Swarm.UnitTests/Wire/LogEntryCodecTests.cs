@@ -48,7 +48,8 @@ public sealed class LogEntryCodecTests
     {
         IEnumerable<Type> cases = typeof(LogEntry).GetNestedTypes()
             .Where(type => type != typeof(LogEntry.CampaignSubmitted) && !type.IsAbstract);
-        HashSet<Type> made = [.. LogEntryGenerators.All.Sample(2000).Select(entry => entry.GetType())];
+        HashSet<Type> made =
+            [.. LogEntryGenerators.All.Sample(2000, new Rnd(1), 50).Select(entry => entry.GetType())];
 
         Assert.Equal(cases.ToHashSet(), made);
     }

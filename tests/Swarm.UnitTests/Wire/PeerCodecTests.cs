@@ -24,7 +24,8 @@ public sealed class PeerCodecTests
     [Fact]
     public void The_generator_covers_every_message_type()
     {
-        HashSet<Type> made = [.. PeerMessageGenerators.All.Sample(2000).Select(message => message.GetType())];
+        HashSet<Type> made =
+            [.. PeerMessageGenerators.All.Sample(2000, new Rnd(1), 50).Select(message => message.GetType())];
 
         Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), made);
     }

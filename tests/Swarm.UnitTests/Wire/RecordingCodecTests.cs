@@ -35,7 +35,8 @@ public sealed class RecordingCodecTests
     [Fact]
     public void The_generator_covers_every_input_type()
     {
-        HashSet<Type> made = [.. AgentInputGenerators.All.Sample(3000).Select(input => input.GetType())];
+        HashSet<Type> made =
+            [.. AgentInputGenerators.All.Sample(3000, new Rnd(1), 50).Select(input => input.GetType())];
 
         Assert.Equal(typeof(AgentInput).GetNestedTypes().ToHashSet(), made);
     }
