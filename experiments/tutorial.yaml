@@ -22,4 +22,4 @@ faults:
 sweep:
   faults.0.agents: [0, 2, 4]
 
-seeds: 10
+seeds: 3
