@@ -7,8 +7,8 @@ namespace Swarm.Tests;
 /// <param name="maxClasses">The limit on an idle machine. One class may always run.</param>
 internal sealed class ClassGate(int maxClasses)
 {
-    private const double CoresToGrow = 0.45;
-    private const double CoresToKeep = 0.1;
+    private const double CoresToGrow = 0.3;
+    private const double CoresToKeep = 0.05;
 
     private readonly Lock _lock = new();
     private readonly PriorityQueue<TaskCompletionSource, (int Rank, int Arrival)> _waiting = new();

@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Replacements of a replica that fail.</summary>
 [Trait("Tier", "Full")]
+[Trait("Waits", "Minutes")]
 public sealed class ReplicaReplacementTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

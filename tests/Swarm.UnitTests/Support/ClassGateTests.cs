@@ -23,7 +23,7 @@ public sealed class ClassGateTests
     }
 
     [Theory]
-    [InlineData(0.3, 3)]
+    [InlineData(0.2, 3)]
     [InlineData(0, 2)]
     public void A_class_that_ends_is_replaced_unless_the_machine_is_saturated(double freeCores, int started)
     {
