@@ -16,7 +16,7 @@ cases:
   - {workload.rate: 13}
   - {workload.rate: 20, workload.arrivals: bursts}
 
-seeds: 5
+seeds: 1
 
 published:
   - metric: assignment_p95_s

@@ -18,7 +18,7 @@ cases:
   - {name: agents killed, faults: [{at: 120s, kind: kill, agents: 10, for: 180s}]}
   - {name: broker killed, faults: [{at: 120s, kind: kill-broker, for: 180s}]}
 
-seeds: 5
+seeds: 3
 
 published:
   - metric: assignment_p50_s
