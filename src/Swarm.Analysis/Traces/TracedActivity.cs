@@ -67,6 +67,7 @@ public sealed class TracedActivity
             TracedAttempt whole = new(change.Attempt, kept.Agent, kept.ReadyMicros, kept.AssignedMicros)
             {
                 StagingMicros = kept.StagingMicros,
+                EarlyStagingMicros = kept.EarlyStagingMicros,
                 RunningMicros = kept.RunningMicros,
             };
             _attempts = [.. _attempts.AsSpan(..^1), whole];
@@ -118,7 +119,9 @@ public sealed class TracedActivity
             return open.RunningMicros > 0 ? open with { State = change.State }
                 : change.State == ActivityState.Running
                     ? open with { State = change.State, RunningMicros = change.Micros }
-                : open with { State = change.State, StagingMicros = isBatchJob ? 0 : change.Micros };
+                : !isBatchJob ? open with { State = change.State, StagingMicros = change.Micros }
+                : open.State == change.State ? open
+                : open with { State = change.State, EarlyStagingMicros = change.Micros };
         }
 
         // Short phases are never reported, so the agent's own measurements place them, counting back from the result.

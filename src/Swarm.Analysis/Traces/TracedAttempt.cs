@@ -37,6 +37,12 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     /// <summary>Whether it completed, and was then withdrawn for a changed input or a hook's new event.</summary>
     public bool IsOutdated { get; init; }
 
+    /// <summary>
+    /// When a batch job began to fetch inputs, which it does before it is queued; 0 for other attempts. Its
+    /// <see cref="StagingMicros"/> counts back from its start, so that all its waiting is one phase.
+    /// </summary>
+    internal long EarlyStagingMicros { get; init; }
+
     /// <summary>Null unless it completed and its outputs were then lost.</summary>
     internal Withdrawal? Withdrawal { get; init; }
 

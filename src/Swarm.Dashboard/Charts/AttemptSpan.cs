@@ -9,13 +9,22 @@ public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt
     public long ReadyMicros => Attempt.ReadyMicros;
 
     /// <summary>An attempt that was lost before it reported a start is shown from its assignment.</summary>
-    public long StartMicros => Attempt.StartedMicros > 0 ? Attempt.StartedMicros
+    public long StartMicros => HasStagedEarly ? Attempt.RunningMicros
+        : Attempt.StartedMicros > 0 ? Attempt.StartedMicros
         : Attempt.IsOpen ? EndMicros : Attempt.AssignedMicros;
 
     public long RunMicros => Attempt.RunningMicros > 0 ? Attempt.RunningMicros
         : Attempt.StagingMicros > 0 ? EndMicros : StartMicros;
 
     public long EndMicros => Attempt.IsOpen ? Math.Max(NowMicros, Attempt.AssignedMicros) : Attempt.EndedMicros;
+
+    /// <summary>The time for which it fetched inputs.</summary>
+    public long StageMicros => HasStagedEarly ? Attempt.StageMicros(NowMicros) : RunMicros - StartMicros;
+
+    /// <summary>The part of its wait in which a batch job fetched inputs. It is empty for other attempts.</summary>
+    public (long FromMicros, long ToMicros) EarlyStaging =>
+        HasStagedEarly && Math.Min(Attempt.EarlyStagingMicros, Attempt.StartedMicros) is var from
+            ? (from, from + StageMicros) : default;
 
     /// <summary>Whether it ended without a result, or with one that had to be computed again.</summary>
     public bool IsWasted => Attempt.IsWasted(Activity) && !IsProbe;
@@ -26,6 +35,8 @@ public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt
 
     /// <summary>Whether it only looked for an earlier result, and ran nothing.</summary>
     public bool IsReuseCheck => Attempt.Outcome() == AttemptOutcome.ReuseCheck;
+
+    private bool HasStagedEarly => Attempt is { EarlyStagingMicros: > 0, RunningMicros: > 0 };
 
     /// <summary>All attempts of a campaign.</summary>
     public static IEnumerable<AttemptSpan> AllOf(CampaignTrace trace)

@@ -139,11 +139,13 @@ public sealed class GanttChart
     private Row RowOf(string agent, List<AttemptSpan> spans, Bar[] bars)
     {
         Occupancy waiting = new(Window), staging = new(Window), running = new(Window), wasted = new(Window);
+        Occupancy early = new(Window);
         Occupancy?[] steps = new Occupancy?[StepColors.Count];
         foreach (AttemptSpan span in spans)
         {
             (long start, long run) = (span.StartMicros, span.RunMicros);
             waiting.Add(span.ReadyMicros, start);
+            early.Add(span.EarlyStaging.FromMicros, span.EarlyStaging.ToMicros);
             (span.IsWasted ? wasted : staging).Add(start, run);
             (span.IsWasted ? wasted : running).Add(run, span.EndMicros);
             if (IsBinned && !span.IsWasted)
@@ -163,6 +165,7 @@ public sealed class GanttChart
         return new Row(agent, spans.Count, bars, waiting.Means(), useful, busy, wasted.Means(busy))
         {
             Steps = stacked,
+            EarlyStaging = early.Means(),
         };
     }
 
@@ -175,6 +178,9 @@ public sealed class GanttChart
     {
         /// <summary><see cref="Running"/> by colour in a binned chart: cumulative, highest first.</summary>
         public IReadOnlyList<(int Color, double[] Running)> Steps { get; init; } = [];
+
+        /// <summary>The part of <see cref="Waiting"/> that is batch jobs fetching their inputs.</summary>
+        public required double[] EarlyStaging { get; init; }
 
         public int Lanes => Bars.Count == 0 ? 1 : Bars.Max(bar => bar.Lane) + 1;
     }

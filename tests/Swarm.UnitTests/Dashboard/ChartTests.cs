@@ -31,6 +31,36 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public async Task A_batch_job_fetches_its_inputs_before_its_time_in_the_queue()
+    {
+        CampaignTrace trace = new CampaignTrace("id", "test", [new("job", new("job", "slurm"), [])]).With(
+        [
+            new(Traces.At(0), -1, ActivityState.Running),
+            new(Traces.At(0), 0, ActivityState.Queued),
+            new(Traces.At(10), 0, ActivityState.Assigned, 1, "a"),
+            new(Traces.At(10), 0, ActivityState.StagingIn, 1, "a"),
+            new(Traces.At(30), 0, ActivityState.StagingIn, 1, "a") { Message = "job 7 is pending" },
+            new(Traces.At(70), 0, ActivityState.Running, 1, "a"),
+            new(Traces.At(100), 0, ActivityState.Completed, 1, "a")
+            {
+                Figures = new(StagingMicros: 20 * Traces.Second, RunMicros: 30 * Traces.Second),
+            },
+        ]);
+        CampaignView view = new(trace, isLinked: false);
+
+        string html = await Html.RenderDocumentAsync<ReportPage>(
+            new Overview(view, new(), CampaignAnalyzer.Analyze(trace, AnalysisContext.Empty), []));
+
+        GanttChart.Row row = Assert.Single(view.Gantt.Rows);
+        AttemptSpan span = Assert.Single(row.Bars).Span;
+        Assert.Equal((Traces.At(10), Traces.At(30)), span.EarlyStaging);
+        Assert.Equal((Traces.At(70), Traces.At(70)), (span.StartMicros, span.RunMicros));
+        Assert.Equal((1, 0), (row.EarlyStaging[Occupancy.Bins / 5], row.EarlyStaging[3 * Occupancy.Bins / 5]));
+        Assert.Contains("Waited 50 s, staged 20 s, ran 30 s.", html, StringComparison.Ordinal);
+        Assert.Matches("""<rect class="staging" x="10%" width="20%" """, html);
+    }
+
+    [Fact]
     public void Many_attempts_are_binned_until_the_chart_is_zoomed()
     {
         CampaignView view = new(Batch(5000, agents: 1), isLinked: true);
