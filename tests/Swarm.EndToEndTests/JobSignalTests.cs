@@ -19,19 +19,19 @@ public sealed class JobSignalTests(TestPrograms programs, ITestOutputHelper outp
     private const string OnWorker = """.On("group:cpu")""";
 
     // A second signal would end the sleep in save, and nothing would be saved. Slurm may end the idle sleep first.
-    // At a time limit, Slurm itself signals the tasks of srun twice.
+    // At a time limit, Slurm itself signals the tasks of srun twice. A sleep that has only just been forked still has
+    // the shell's traps, so it would survive a SIGTERM and keep the step alive.
     private const string Training = """
         set -- $(cat state 2>/dev/null)
         [ $# -lt $legs ] || { echo "$@"; exit; }
         save() {
           case $SWARM_ACTIVITY in job-srun | job-launcher) trap '' TERM ;; esac
-          kill $idle 2>/dev/null; sleep 2 && echo $1 >> state; exit 85
+          kill -9 $! 2>/dev/null; sleep 2 && echo $1 >> state; exit 85
         }
         trap 'save TERM' TERM
         trap 'save USR1' USR1
         while :; do
           sleep 600 >/dev/null 2>&1 &
-          idle=$!
           : > ready-$#-$SWARM_ACTIVITY
           wait
         done
