@@ -31,6 +31,8 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void No_fault_schedule_violates_an_invariant()
     {
         HashSet<string> kinds = [];
@@ -76,6 +78,8 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void The_same_seed_gives_the_same_run()
     {
         SimOptions options = new() { Scale = SimScale.Schedule };
@@ -100,6 +104,8 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Without_faults_nothing_runs_twice()
     {
         for (ulong seed = 1; seed <= 8; seed++)
