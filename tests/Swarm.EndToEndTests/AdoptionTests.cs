@@ -33,7 +33,6 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server", "bwrap")]
-    [Trait("Run", "CI")]
     public async Task After_a_crash_programs_keep_their_logs_exit_codes_limits_and_devices()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

@@ -27,7 +27,6 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    [Trait("Run", "CI")]
     public async Task A_pipeline_finishes_despite_a_mistyped_wall_time_and_a_broken_node()
     {
         await StartAsync();

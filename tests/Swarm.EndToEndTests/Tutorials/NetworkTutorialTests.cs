@@ -7,7 +7,6 @@ public sealed class NetworkTutorialTests
 {
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public Task Three_agents_step_by_step() => Tutorial.FollowAsync(
         "../reference/manual-setup",
         new KeyValuePair<string, string?>(

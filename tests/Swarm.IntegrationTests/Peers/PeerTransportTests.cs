@@ -92,7 +92,6 @@ public sealed class PeerTransportTests : TlsTestBase
 
     [Fact]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task An_overloaded_agent_keeps_a_silent_link_until_it_has_recovered()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);

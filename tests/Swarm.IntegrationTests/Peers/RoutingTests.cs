@@ -44,7 +44,6 @@ public sealed class RoutingTests : TlsTestBase
 
     [Theory]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_broken_link_is_bypassed_until_it_heals(bool silently)

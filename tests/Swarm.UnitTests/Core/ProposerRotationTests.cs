@@ -36,7 +36,6 @@ public sealed class ProposerRotationTests
 
     [Fact]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public void Rotation_changes_the_latency_in_virtual_time_by_less_than_a_tenth()
     {
         double Mean(int protocol) => Case("latency_4_one_by_one").Run(2, protocol).WaitMicros.Average();

@@ -16,7 +16,6 @@ public sealed class BaselinePolicyTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Random_placement_differs_for_each_seed()
     {
         Assert.Equal(6, (await PlaceAsync("random")).DistinctBy(agents => string.Concat(agents[..16])).Count());
@@ -27,7 +26,6 @@ public sealed class BaselinePolicyTests : IDisposable
     [InlineData("rate: 1")]
     [InlineData("rate: 10, arrivals: poisson")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Round_robin_keeps_its_turn_when_the_proposer_changes(string arrivals)
     {
         await _lab.MeasureAsync($$"""

@@ -19,7 +19,6 @@ public sealed class DistantAgentTests : IDisposable
     [InlineData(1.1, "100s")]
     [InlineData(10, "2s")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_near_proposer_does_not_wait_for_a_small_gain(double speed, string duration) =>
         Assert.InRange((await MeasureAsync("150ms", speed, duration, Metric.SelectionMean)).Min(), 0, 0.05);
 

@@ -72,7 +72,6 @@ public sealed class SimulatedExperimentTests : IDisposable
     [InlineData("deadAfter: 2s, lossWait: 3s", 2, 5)]
     [InlineData("deadAfter: 2s, lossWait: 40s", 2, 42)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Detection_and_recovery_follow_the_detector_s_timeouts(string timeouts, int killed, int seconds)
     {
         Dictionary<string, double> metrics = await _lab.MeasureAsync($$"""

@@ -11,7 +11,6 @@ public sealed class BanditPolicyTests
 {
     [Fact]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public void It_learns_which_kind_fails_at_which_agent_and_uses_the_agent_for_the_rest()
     {
         static bool Fails(BatchJob job, int agent, double seconds) => agent == 0 && job.Name == "fold";
@@ -49,7 +48,6 @@ public sealed class BanditPolicyTests
 
     [Fact]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public void Work_that_fails_everywhere_for_a_while_still_runs_everywhere()
     {
         BatchCluster cluster = Run("bandit", 40, _ => "work", (_, _, seconds) => seconds < 5);

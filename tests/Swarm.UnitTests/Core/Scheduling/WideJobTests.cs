@@ -12,7 +12,6 @@ public sealed class WideJobTests
     [InlineData(4, 1, 8)]
     [InlineData(7, 2, 6)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public void Jobs_with_several_cores_wait_without_ballot_timeouts(int agents, int minCores, int maxCores)
     {
         Random random = new(1);
