@@ -14,6 +14,8 @@ public sealed class ContentNeedsTests
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_producer_keeps_an_output_until_the_campaign_ends_and_other_holders_keep_it_if_the_producer_fails()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");

@@ -82,6 +82,8 @@ public sealed class CopiesTests
 
     // The agents wait the usual five minutes before they restore a copy, which a first copy must not need.
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_usual_count_is_only_advice_until_a_suitable_host_joins_and_gets_the_earlier_results()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

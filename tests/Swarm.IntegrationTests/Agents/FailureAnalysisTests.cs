@@ -19,6 +19,8 @@ public sealed class FailureAnalysisTests(ITestOutputHelper output)
     private LiveAgent _alpha = null!;
 
     [RequiresTool("nats-server", "python3", "bash")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Each_real_failure_gets_its_rule_and_evidence()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");

@@ -52,6 +52,8 @@ public sealed class LogsTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_log_that_its_agent_has_lost_with_its_disk_is_read_from_a_copy()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync();

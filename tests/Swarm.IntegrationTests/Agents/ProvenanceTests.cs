@@ -214,6 +214,8 @@ public sealed class ProvenanceTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task No_export_has_a_named_secret_or_a_token()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -17,6 +17,8 @@ public sealed class PublishedFileTests
     private const string Many = "mkdir out out/empty; for i in $(seq 30); do echo file $i > out/$i; done";
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Only_unchanged_files_are_located_and_fetched_after_the_store_has_lost_them()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

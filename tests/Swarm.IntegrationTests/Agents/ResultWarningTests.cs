@@ -18,6 +18,8 @@ public sealed class ResultWarningTests
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Killed_processes_and_a_missing_copy_are_reported_and_the_copy_follows_the_drain()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -67,6 +67,8 @@ public sealed class ResumeTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Outside_inputs_and_stored_outputs_are_checked_again()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -76,6 +76,8 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_single_agent_warns_that_it_has_the_only_copy()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -10,6 +10,8 @@ namespace Swarm.IntegrationTests.Batch;
 public sealed class BatchCheckpointTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_lost_job_continues_from_its_checkpoint_and_is_submitted_with_its_raised_limits()
     {
         const string Line = """

@@ -183,6 +183,8 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_retried_map_runs_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");

@@ -224,6 +224,8 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_setting_that_cannot_be_reloaded_restarts_the_server_and_keeps_its_data()
     {
         await using StateFolder state = new();

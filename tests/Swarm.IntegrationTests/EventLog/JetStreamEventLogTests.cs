@@ -93,6 +93,8 @@ public sealed class JetStreamEventLogTests : EventLogContract
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task During_a_broker_outage_appends_are_unknown_reads_wait_and_it_is_logged_once()
     {
         JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
@@ -116,6 +118,8 @@ public sealed class JetStreamEventLogTests : EventLogContract
     }
 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_connection_with_packet_loss_is_replaced_and_reading_continues()
     {
         JetStreamEventLog pool = await OpenRemoteAsync(new PoolOptions());
@@ -130,6 +134,8 @@ public sealed class JetStreamEventLogTests : EventLogContract
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_frozen_broker_keeps_its_connection()
     {
         JetStreamEventLog pool = await OpenRemoteAsync(new PoolOptions { AppendLimit = TimeSpan.FromSeconds(6) });

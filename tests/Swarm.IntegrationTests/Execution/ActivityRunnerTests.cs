@@ -199,6 +199,8 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [Theory]
     [InlineData("noop")]
     [InlineData("hanging")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_time_limit_also_ends_in_process_plugins(string plugin)
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(new ActivitySpec

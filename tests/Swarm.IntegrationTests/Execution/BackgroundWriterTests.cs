@@ -38,6 +38,8 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     [Theory]
     [InlineData(ElusiveWriters.Execs)]
     [InlineData(ElusiveWriters.Forks)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task So_is_a_writer_that_keeps_changing_its_program_or_its_process(string writer)
     {
         for (int round = 0; round < ElusiveWriters.Rounds; round++)
@@ -185,6 +187,8 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     [InlineData("while sleep 0.05; do echo 2; done &", 1)]
     [InlineData("sleep 300 &", 0)]
     [InlineData("exec > out; sleep 300 & exit 3", 3)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task In_an_enclosure_only_a_writer_that_does_not_end_fails_its_program(string line, int exitCode)
     {
         Skips.For(RequiresToolAttribute.GetSkipReason("bwrap"));

@@ -19,6 +19,8 @@ public sealed class RoutingTests : TlsTestBase
     [InlineData("za", "Reversed")]
     [InlineData("ab zb", "b")]
     [InlineData("ba bc dc dz", "bcd")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Messages_calls_and_data_take_any_chain_of_connections(string wires, string path)
     {
         await using PeerMesh mesh = await PeerMesh.StartAsync(_swarm, wires);

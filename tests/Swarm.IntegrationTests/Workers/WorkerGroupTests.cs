@@ -10,6 +10,8 @@ namespace Swarm.IntegrationTests.Workers;
 public sealed class WorkerGroupTests
 {
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Waiting_work_gets_an_allocation_of_its_shape_which_survives_a_restart_and_ends_when_idle()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with

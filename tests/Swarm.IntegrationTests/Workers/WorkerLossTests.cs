@@ -154,6 +154,8 @@ public sealed class WorkerLossTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_broken_worker_costs_each_activity_at_most_one_retry()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();

@@ -152,6 +152,8 @@ public sealed class CampaignCompilerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_examples_compile_without_warnings()
     {
         string[] files = Directory.GetFiles(

@@ -8,6 +8,8 @@ public sealed class BaselinePolicyTests : IDisposable
     private readonly LabFolder _lab = new();
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Round_robin_gives_near_and_far_agents_equal_shares()
     {
         Assert.All(await PlaceAsync("round-robin"), agents =>
