@@ -3,7 +3,7 @@
 #
 #   scripts/pack-sdk.sh [FEED]        FEED is ./feed unless another folder is named
 #
-# A script beside FEED's users then says  #:package Swarm.Sdk@0.5.0  and, in a nuget.config or by
+# A script beside FEED's users then says  #:package Swarm.Sdk@0.6.0  and, in a nuget.config or by
 #   #:property RestoreAdditionalProjectSources=FEED
 # where the feed is. The same version packed anew is served from NuGet's cache of packages, so that copy is dropped here.
 set -euo pipefail

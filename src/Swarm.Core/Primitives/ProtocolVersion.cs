@@ -197,6 +197,9 @@ public static class ProtocolVersion
     /// <summary>Estimates use the sizes of inputs and the runs that were killed, and limits can be automatic.</summary>
     public const int InputSizes = 24;
 
+    /// <summary>The entry that activates a protocol version also takes a snapshot.</summary>
+    public const int ActivationSnapshots = 25;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 24;
+    public const int Latest = 25;
 }
