@@ -9,7 +9,7 @@ namespace Swarm.Tests;
 internal static class ReleasedFixture
 {
     /// <summary>The folders of the releases, oldest first.</summary>
-    internal static IReadOnlyList<string> Releases { get; } = ["v1", "v2", "v3", "v4"];
+    internal static IReadOnlyList<string> Releases { get; } = ["v1", "v2", "v3", "v4", "v5"];
 
     /// <summary>The gRPC calls of the first released SDK, in order.</summary>
     internal static IReadOnlyList<Call> Calls =>

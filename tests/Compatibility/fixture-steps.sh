@@ -57,7 +57,10 @@ END
 mkdir trigger
 cat >trigger/add.csproj <<END
 <Project Sdk="Microsoft.NET.Sdk.Web">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+  <PropertyGroup>
+    <TargetFramework>net\$(BundledNETCoreAppTargetFrameworkVersion)</TargetFramework>
+    <ImplicitUsings>enable</ImplicitUsings>
+  </PropertyGroup>
   <ItemGroup>
     <Reference Include="$published/Swarm.Model.dll;$published/Swarm.Protocol.dll;$published/Google.Protobuf.dll" />
     <Reference Include="$published/Grpc.Core.Api.dll;$published/Grpc.Net.Client.dll" />

@@ -5,7 +5,7 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 
 namespace Swarm.EndToEndTests.Compatibility;
 
-/// <summary>Today's agent continues the swarm that <c>swarm init</c> of 0.4.0 founded, with its colleague.</summary>
+/// <summary>Today's agent continues a swarm that <c>swarm init</c> has founded, with its colleague.</summary>
 [Trait("Tier", "Full")]
 [Trait("Run", "CI")]
 public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
@@ -15,9 +15,14 @@ public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHe
     private const string Operator = "swarm-test";
 
     [RequiresTool("nats-server")]
-    public async Task Its_users_keep_their_files_and_its_functions_waits_and_kept_programs_continue()
+    public Task Its_users_keep_their_files_and_its_functions_waits_and_kept_programs_continue() => ContinueAsync("v4");
+
+    [RequiresTool("nats-server")]
+    public Task The_same_holds_for_the_swarm_of_the_fifth_release() => ContinueAsync("v5");
+
+    private async Task ContinueAsync(string release)
     {
-        await using TestSwarm swarm = await StartAsync();
+        await using TestSwarm swarm = await StartAsync(release);
 
         await AssertAsReleasedAsync(swarm, "*", "init/expected");
         await AssertFilesAsync(swarm);
@@ -76,13 +81,13 @@ public sealed class FourthReleaseStateTests(TestPrograms programs, ITestOutputHe
         }
     }
 
-    private async Task<TestSwarm> StartAsync()
+    private async Task<TestSwarm> StartAsync(string release)
     {
         TestSwarm swarm = TestSwarm.Empty(programs, output);
         try
         {
             TestHome home = swarm.Home;
-            ReleasedFixture.ExtractTo("v4", home.Folder);
+            ReleasedFixture.ExtractTo(release, home.Folder);
             string state = home.StateOf("first");
             Directory.CreateDirectory(Path.GetDirectoryName(state)!);
             Directory.Move(home.File("first"), state);

@@ -9,6 +9,7 @@ public sealed class ReleasedLabTests
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task Lab_results_keep_their_layout_and_compare_with_released_ones(string release)
     {
         await using TestHome home = new();

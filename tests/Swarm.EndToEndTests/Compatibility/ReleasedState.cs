@@ -23,7 +23,7 @@ internal static class ReleasedState
 
     // The state folder was unpacked in another place, and paths of published files say where it is now.
     private static JsonNode? Parse(string json) =>
-        JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/(alpha|first)/data/", "DATA/"));
+        JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/(alpha|first|scope)/data/", "DATA/"));
 
     // Fields may be added. Every released one keeps its value, including the timestamps.
     private static void AssertContains(JsonNode? released, JsonNode? today, string path)

@@ -21,6 +21,10 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
     [Trait("Run", "CI")]
     public Task The_same_holds_for_the_swarm_of_the_fourth_release() => ContinueReleaseAsync("v4");
 
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public Task The_same_holds_for_the_swarm_of_the_fifth_release() => ContinueReleaseAsync("v5");
+
     private async Task ContinueReleaseAsync(string release)
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

@@ -43,6 +43,7 @@ public sealed class ReleasedFormatTests : IDisposable
     [InlineData("v2", "campaign review of 3", "campaign growing of 6", "tail/1#1 succeeded")]
     [InlineData("v3", "campaign pipeline of 5", "pipeline/1#1 succeeded", "tail/1#1 succeeded")]
     [InlineData("v4", "campaign pipeline of 5", "pipeline/1#1 succeeded", "tail/1#1 succeeded")]
+    [InlineData("v5", "campaign pipeline of 5", "pipeline/1#1 succeeded", "tail/1#1 succeeded")]
     public void A_released_recording_is_decoded_and_printed_to_its_end(string release, params string[] expected)
     {
         ReleasedFixture.ExtractTo(release, _folder);
