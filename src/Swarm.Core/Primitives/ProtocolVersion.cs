@@ -197,8 +197,14 @@ public static class ProtocolVersion
     /// <summary>Estimates use the sizes of inputs and the runs that were killed, and limits can be automatic.</summary>
     public const int InputSizes = 24;
 
-    /// <summary>The entry that activates a protocol version also takes a snapshot.</summary>
+    /// <summary>A snapshot follows the activation of a version, so that no start replays the older rules.</summary>
     public const int ActivationSnapshots = 25;
+
+    /// <summary>No two unfinished campaigns of one name and owner have the same step that starts at most once.</summary>
+    public const int RepeatedRuns = 25;
+
+    /// <summary>A trigger waits longer for unseen writers, and a file's new version supersedes its campaign.</summary>
+    public const int UnseenWriters = 25;
 
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 25;

@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Membership;
 using Swarm.Core.Views;
@@ -18,7 +19,8 @@ internal sealed class SnapshotState
     internal long Work { get; private set; }
 
     /// <summary>
-    /// Whether a snapshot is needed however little has happened: a new trust list may revoke the last one's signers.
+    /// Whether a snapshot is needed however little has happened: a new trust list may revoke the last one's signers,
+    /// and after the activation of a protocol a start should not need the older rules.
     /// </summary>
     internal bool IsOutdated { get; private set; }
 
@@ -50,7 +52,8 @@ internal sealed class SnapshotState
     internal void Count(LogEntry entry, ApplyResult applied, CampaignLedger ledger)
     {
         Work += EntryWork + applied.Changes.Count;
-        IsOutdated |= Last > 0 && entry is LogEntry.TrustListUpdated { Problem: null };
+        IsOutdated |= (Last > 0 && entry is LogEntry.TrustListUpdated { Problem: null })
+            || entry is LogEntry.ProtocolActivated { Protocol: >= ProtocolVersion.ActivationSnapshots };
         foreach (CampaignChange change in applied.Changes)
         {
             if (change.Activity < 0 && change.State.IsFinal())
