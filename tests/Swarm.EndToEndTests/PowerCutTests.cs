@@ -1,8 +1,10 @@
+using System.Text;
+using Swarm.Model;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Fault 7: the host of the founder and its broker loses power during a campaign.</summary>
+/// <summary>Hosts lose power, and with it the writes that they have not synced.</summary>
 [Trait("Tier", "Full")]
 public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
@@ -50,6 +52,63 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(Tasks, Ends(history).Count);
         Assert.Equal(Tasks, Ends(history).Select(change => change.Activity).Distinct().Count());
         Assert.Subset(Ends(history).ToHashSet(), finished.ToHashSet());
+    }
+
+    [Fact]
+    [Trait("User", "Root")]
+    public async Task What_cannot_be_made_again_survives_a_power_cut_of_all_hosts_at_each_of_its_holders()
+    {
+        Skips.For(LoopDiskRequirements.GetSkipReason());
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await using LoopDisk first = await LoopDisk.CreateAsync(sizeMiB: 4000, swarm.Home.File("first"));
+        await using LoopDisk second = await LoopDisk.CreateAsync(sizeMiB: 4000, swarm.Home.File("second"));
+        (string a, string b) = (Path.Combine(first.Path, "a"), Path.Combine(second.Path, "b"));
+
+        // Each sync of a log would commit the journal of a file system that it shared with the data.
+        await swarm.AddAsync("a", "--set", $"fabric.root={a}");
+        await swarm.AddAsync("b", "--set", $"fabric.root={b}");
+        await swarm.WaitForCommonViewAsync("a", "b");
+        (await swarm.RunAsync("data", "copies", "2", "--agent", "a")).AssertSuccess();
+        swarm.Home.File("c.cs", """
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            var c = new Campaign("sample");
+            var large = c.Step("large").Bash($"head -c 70000000 /dev/zero > {Out("image")}").On("a").Copies(1);
+            await large.Output["image"].DownloadAsync();
+            var raw = c.Step("raw").Bash($"seq 2 20000 > {Out("raw")}").On("a").Copies(1);
+            await c.Transfer("archive", from: raw.Output, to: "b://archive").WaitAsync();
+            var shot = c.Step("ablate").Bash($"seq 1 20000 > {Result("spectrum")}").On("a").AtMostOnce();
+            foreach (string agent in new[] { "a", "b" })
+            {
+                c.Step("equal", agent).Bash($"seq 1 20000 > {Out("equal")}").On(agent).Copies(1).After(shot);
+            }
+            """);
+        (await swarm.RunAsync("campaign", "run", "c.cs", "--id", "sample", "--agent", "a")).AssertSuccess();
+
+        Signals.Stop(swarm["a"].ProcessId);
+        Signals.Stop(swarm["b"].ProcessId);
+        first.CutPower();
+        second.CutPower();
+        await swarm["a"].KillAsync();
+        await swarm["b"].KillAsync();
+        await first.RestorePowerAsync();
+        await second.RestorePowerAsync();
+
+        Assert.Equal(Lines(1), File.ReadAllBytes($"{a}/campaigns/sample/ablate/spectrum"));
+        Assert.Equal(Lines(2), File.ReadAllBytes($"{b}/archive/raw"));
+        foreach (string root in new[] { a, b })
+        {
+            Assert.NotEmpty(Directory.GetFiles($"{root}/.swarm/copies/sample"));
+            foreach (byte[] content in new[] { Lines(1), Lines(2), new byte[70_000_000] })
+            {
+                string blob = Directory.GetFiles($"{root}/.swarm", $"{Digest.Of(content)}", SearchOption.AllDirectories)
+                    .Single(path => !path.Contains("/uploads/", StringComparison.Ordinal));
+                Assert.Equal(Digest.Of(content), Digest.Of(File.ReadAllBytes(blob)));
+            }
+        }
+
+        static byte[] Lines(int from) =>
+            Encoding.ASCII.GetBytes(string.Concat(Enumerable.Range(from, 20001 - from).Select(line => $"{line}\n")));
     }
 
     private static IReadOnlyList<ChangeJson> Ends(CampaignWatcher watcher) =>

@@ -83,7 +83,7 @@ internal sealed class CopyKeeper(
         using ContentPins.Scope pins = store.BeginPinScope();
         IReadOnlyList<OutputFile> files = await fabric.ManifestFetcherFor(set.Campaign, pins)
             .FetchAsync(new OutputManifest(set.List, 0, set.Bytes, null), cancellationToken);
-        store.Copies.Add(set with { Bytes = files.Sum(file => file.SizeBytes) });
+        await store.KeepCopiesAsync(set with { Bytes = files.Sum(file => file.SizeBytes) });
         foreach (OutputFile log in files.Where(file => AgentFolders.AttemptOfLog(file.Path) is not null))
         {
             string path = Path.Combine(store.Folders.Logs(set.Campaign), log.Path);

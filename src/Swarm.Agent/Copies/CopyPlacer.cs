@@ -167,7 +167,7 @@ internal sealed class CopyPlacer(
     {
         // The keepers of a retiring agent's results have to learn that nobody else will have them.
         bool isHandedOver = keeper.IsRetiring && set.Origin == self.Agent;
-        CopySet sent = isHandedOver ? set with { Origin = null } : set;
+        CopySet sent = set with { Origin = isHandedOver ? null : set.Origin, NeedsSync = store.IsSynced(set.List) };
         int here = keeper.Holds(set) ? 1 : 0;
         int others = isHandedOver ? 0 : keepers.Count;
         List<string> reasons = [];

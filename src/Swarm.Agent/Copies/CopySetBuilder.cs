@@ -1,4 +1,5 @@
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
@@ -50,8 +51,8 @@ internal sealed class CopySetBuilder(LocalAgentInfo self, ICoreReader reader, Da
             CopySet set = like with { List = Digest.Of(list), Bytes = part.Sum(file => file.SizeBytes) };
             pins.Pin(set.List);
             await store.ImportAsync(list, cancellationToken);
-            store.Copies.Add(set);
-            sets.Add(set);
+            await store.KeepCopiesAsync(set);
+            sets.Add(set with { NeedsSync = false });
         }
 
         return sets;
@@ -101,7 +102,7 @@ internal sealed class CopySetBuilder(LocalAgentInfo self, ICoreReader reader, Da
                select (set.Count, file),
         ];
         HashSet<string> keptLogs = [.. kept.Select(one => one.File.Path)];
-        (int Count, OutputFile File, bool IsOwn)[] outputs =
+        (int Count, bool NeedsSync, OutputFile File, bool IsOwn)[] outputs =
         [
             .. from result in results.Activities.Index()
                let spec = results.Graph.Activities[result.Index]
@@ -110,18 +111,21 @@ internal sealed class CopySetBuilder(LocalAgentInfo self, ICoreReader reader, Da
                    && (isOwn || others is not null)
                from file in FilesOf(result.Item.Outputs!)
                where !kept.Contains((spec.Copies, file))
-               select (spec.Copies, file, isOwn),
+               select (spec.Copies, PluginTraits.IsIrreplaceable(spec), file, isOwn),
         ];
         Digest[] replicas = [.. outputs.Where(one => !one.IsOwn).Select(one => one.File.Digest)];
         await (others?.FindAsync(replicas, new HashSet<AgentId>(), _ => false, token) ?? Task.CompletedTask);
-        ILookup<int, OutputFile> files = outputs.Where(one => one.IsOwn || !others!.IsHeld(one.File.Digest))
-            .ToLookup(one => one.Count, one => one.File);
+        ILookup<(int Count, bool NeedsSync), OutputFile> files = outputs
+            .Where(one => one.IsOwn || !others!.IsHeld(one.File.Digest))
+            .ToLookup(one => (one.Count, one.NeedsSync), one => one.File);
         ILookup<int?, string> logs = (Directory.Exists(LogsOf(id)) ? Directory.GetFiles(LogsOf(id)) : [])
             .Where(path => !keptLogs.Contains(Path.GetFileName(path))).Order(StringComparer.Ordinal)
             .ToLookup(path => results.CopiesOfLog(Path.GetFileName(path)));
         foreach (int count in Enumerable.Range(0, others is null ? 1 : ActivitySpec.MaxCopies + 1))
         {
-            await BuildAsync(new(id, default, count, 0, results.Owner, self.Agent), files[count], logs[count], token);
+            CopySet like = new(id, default, count, 0, results.Owner, self.Agent);
+            await BuildAsync(like with { NeedsSync = true }, files[(count, true)], [], token);
+            await BuildAsync(like, files[(count, false)], logs[count], token);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core;
@@ -107,7 +108,10 @@ internal sealed class ResultCopier(
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async Task KeepImportedAsync(RunOrder order, IEnumerable<OutputFile> files, CancellationToken token)
     {
-        CopySet like = new(order.Activity.Campaign, default, 0, 0, order.Owner.Name, Origin: null);
+        CopySet like = new(order.Activity.Campaign, default, 0, 0, order.Owner.Name, Origin: null)
+        {
+            NeedsSync = PluginTraits.IsIrreplaceable(order.Spec),
+        };
         if (await builder.BuildAsync(like, files, LogsOf(order), token) is [_, ..] sets
             && await placer.PlaceAsync(sets, token) is not null)
         {
@@ -248,7 +252,10 @@ internal sealed class ResultCopier(
             ? (core.Queries.View.Epoch, core.Queries.Copies) : default;
 
     private Task<List<CopySet>> BuildAsync(RunOrder order, ActivityOutcome outcome) => builder.BuildAsync(
-        new CopySet(order.Activity.Campaign, default, order.Spec.Copies, 0, order.Owner.Name, self.Agent),
+        new CopySet(order.Activity.Campaign, default, order.Spec.Copies, 0, order.Owner.Name, self.Agent)
+        {
+            NeedsSync = PluginTraits.IsIrreplaceable(order.Spec),
+        },
         outcome is ActivityOutcome.Succeeded { Outputs: { Count: > 0 } outputs } && !order.Spec.IsIntermediate
             ? builder.FilesOf(outputs) : [],
         LogsOf(order),

@@ -57,6 +57,45 @@ public static class DurableFile
         TrySyncFolder(Path.GetDirectoryName(Path.GetFullPath(to))!);
     }
 
+    /// <summary>Waits until files are on disk, with the entries of the folders from them up to a root.</summary>
+    /// <param name="paths">Files or empty folders below the root. Those that do not exist are skipped.</param>
+    /// <param name="root">A folder that is on disk already.</param>
+    /// <exception cref="SwarmException">The disk is full, or has failed.</exception>
+    internal static async Task SyncAsync(IEnumerable<string> paths, string root)
+    {
+        HashSet<string> files = [.. paths];
+        HashSet<string> folders = [];
+        foreach (string file in files)
+        {
+            string? folder = Path.GetDirectoryName(file);
+            while (folder is not null && RefPath.IsWithin(folder, root) && folders.Add(folder))
+            {
+                folder = Path.GetDirectoryName(folder);
+            }
+        }
+
+        await FileBatch.OnOwnThreadsAsync([.. files], Sync);
+        await FileBatch.OnOwnThreadsAsync([.. folders], TrySyncFolder);
+    }
+
+    /// <summary>Waits until a file is on disk, if it exists.</summary>
+    /// <exception cref="SwarmException">The disk is full, or has failed.</exception>
+    internal static void Sync(string path)
+    {
+        try
+        {
+            if (File.Exists(path))
+            {
+                using OpenInode file = new(path);
+                file.Sync();
+            }
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+    }
+
     /// <summary>Deletes the drafts of a file that a crash has left. Nothing may be writing that file.</summary>
     internal static void DeleteDrafts(string path)
     {

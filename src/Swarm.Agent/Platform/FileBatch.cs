@@ -6,6 +6,7 @@ internal static class FileBatch
     private const int MaxRunLength = 512;
     private const int RunsPerCore = 16;
     private const int FilesPerYield = 64;
+    private const int MaxOwnThreads = 32;
 
     /// <summary>Calls a function for each index. After a failure, it waits for the calls that have begun.</summary>
     internal static ValueTask ForAsync(
@@ -16,6 +17,15 @@ internal static class FileBatch
     internal static ValueTask ForApartAsync(
         int count, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken) =>
         InLanesAsync(count, Environment.ProcessorCount, work, cancellationToken);
+
+    /// <summary>Makes a call that waits for the disk for each path, without blocking threads of the pool.</summary>
+    /// <remarks>A file system serves concurrent syncs with one commit of its journal.</remarks>
+    internal static Task OnOwnThreadsAsync(string[] paths, Action<string> call) => Task.WhenAll(
+        paths.Chunk((paths.Length / MaxOwnThreads) + 1).Select(part => Task.Factory.StartNew(
+            () => Array.ForEach(part, call),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default)));
 
     // The list is cut into lanes, which take turns to supply the next run.
     private static async ValueTask InLanesAsync(

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Swarm.Agent.Platform;
 
 /// <summary>
@@ -71,5 +73,6 @@ internal sealed class OpenInode : IDisposable
         return Libc.Control(_descriptor, GetFlags, ref flags) == 0 ? flags : throw Failed("read the attributes of");
     }
 
-    private IOException Failed(string what) => new($"cannot {what} '{_path}': {Libc.LastError()}");
+    private IOException Failed(string what) =>
+        new($"cannot {what} '{_path}': {Libc.LastError()}", Marshal.GetLastPInvokeError());
 }

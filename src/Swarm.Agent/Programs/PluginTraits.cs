@@ -12,6 +12,12 @@ internal static class PluginTraits
     /// <summary>Whether it starts no program, and at most renames its inputs.</summary>
     internal static bool StartsNoProgram(ActivitySpec spec) => spec.Plugin is "transfer" or "noop";
 
+    /// <summary>
+    /// Whether running an activity again cannot replace its outputs: it starts at most once, or it is a transfer, whose
+    /// source its user may then delete.
+    /// </summary>
+    internal static bool IsIrreplaceable(ActivitySpec spec) => spec.StartsOnce || spec.Plugin == "transfer";
+
     /// <summary>Whether it keeps a journal of finished elements, whose files the next attempt takes over.</summary>
     internal static bool ResumesElements(ActivitySpec spec) => spec.Plugin == "map";
 }

@@ -242,7 +242,14 @@ internal sealed class DataFabric : IAsyncDisposable
             }
         }
 
-        _store.MarkUpload(digest);
+        if (sizeBytes > ContentNeeds.MaxInBrokerBytes)
+        {
+            await _store.KeepUploadAsync(digest);
+        }
+        else
+        {
+            _store.MarkUpload(digest);
+        }
 
         // The copy may be a checkpoint that is superseded later.
         _intermediates.Start();

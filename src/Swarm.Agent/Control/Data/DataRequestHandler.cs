@@ -302,7 +302,7 @@ internal sealed class DataRequestHandler(
     {
         if (sizeBytes > ContentNeeds.MaxInBrokerBytes)
         {
-            store.MarkUpload(digest);
+            await store.KeepUploadAsync(digest);
             return await replicator.EnsureAsync(digest, sizeBytes, cancellationToken);
         }
 

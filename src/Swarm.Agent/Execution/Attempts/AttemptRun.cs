@@ -36,7 +36,7 @@ internal sealed class AttemptRun(
             : await ProduceAsync(interruption, cancellationToken);
         return result.Outcome is ActivityOutcome.Failed failed
             ? new AttemptResult(_run?.Explain(failed) ?? failed)
-            : await _publish.PublishAsync(result, cancellationToken);
+            : await SyncStage.RunAsync(attempt, await _publish.PublishAsync(result, cancellationToken));
     }
 
     /// <inheritdoc cref="RunStage.SaveCheckpointAsync"/>

@@ -15,6 +15,7 @@ internal static class CopySetCodec
         SizeBytes = set.Bytes,
         Origin = set.Origin?.Text ?? "",
         NeedsSpareSpace = set.NeedsSpareSpace,
+        NeedsSync = set.NeedsSync,
     };
 
     /// <exception cref="FormatException">A field is malformed.</exception>
@@ -29,6 +30,7 @@ internal static class CopySetCodec
                 wire.Origin.Length == 0 ? null : AgentId.Parse(wire.Origin))
             {
                 NeedsSpareSpace = wire.NeedsSpareSpace,
+                NeedsSync = wire.NeedsSync,
             }
             : throw new FormatException("the count or the size of a copy set is out of range");
 }

@@ -15,6 +15,9 @@ internal sealed class BlobDirectory
     private const string Plain = "";
     private const string Runnable = ".x";
 
+    // An empty file beside a blob that must stay on disk, so that no file which is only in memory takes its place.
+    private const string SyncMark = ".synced";
+
     // The coarsest modification times that a file system has.
     private const long TimeResolutionNanos = 2_000_000_000;
 
@@ -44,7 +47,7 @@ internal sealed class BlobDirectory
                 Count(blob.SizeBytes);
                 NoteKind(blob.Digest, blob.IsRunnable);
             }
-            else
+            else if (file.Extension != SyncMark)
             {
                 // A temporary file left by a process that was killed.
                 file.Delete();
@@ -86,6 +89,27 @@ internal sealed class BlobDirectory
 
     /// <summary>The paths that a blob's files can have.</summary>
     internal IEnumerable<string> PlacesOf(Digest digest) => s_suffixes.Select(suffix => PathOf(digest, suffix));
+
+    /// <summary>Whether a blob was stored to survive a power cut.</summary>
+    internal bool IsSynced(Digest digest) => File.Exists(PathOf(digest, SyncMark));
+
+    /// <summary>Marks a blob that is about to be synced. One without content has nothing to lose.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal void MarkSynced(Digest digest)
+    {
+        try
+        {
+            if (Find(digest) is { Facts.SizeBytes: > 0 })
+            {
+                File.OpenHandle(PathOf(digest, SyncMark), FileMode.OpenOrCreate, FileAccess.Write, FileShare.Write)
+                    .Dispose();
+            }
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, PathOf(digest, SyncMark));
+        }
+    }
 
     /// <summary>Rehashes a blob regardless of its seal, and quarantines it if it is corrupt.</summary>
     internal void Verify(Digest digest)
@@ -162,6 +186,7 @@ internal sealed class BlobDirectory
         }
 
         File.Delete(path);
+        File.Delete(PathOf(file.Digest, SyncMark));
         Interlocked.Decrement(ref _files);
         Interlocked.Add(ref _bytes, -file.SizeBytes);
         return file.SizeBytes;
@@ -188,13 +213,14 @@ internal sealed class BlobDirectory
     }
 
     /// <summary>Lets a verified file take the place of a stored one, with the stricter of their modes.</summary>
+    /// <remarks>A synced blob stays.</remarks>
     /// <param name="digest">The content of both.</param>
     /// <param name="source">The file, which has no other hard link.</param>
     /// <param name="facts">Its status when it was hashed.</param>
     internal void Replace(Digest digest, string source, FileStat facts)
     {
         string path = PathOf(digest, facts.IsExecutable ? Runnable : Plain);
-        if (FileCalls.Stat(path, follow: false) is not { } old || old.SizeBytes != facts.SizeBytes)
+        if (FileCalls.Stat(path, follow: false) is not { } old || old.SizeBytes != facts.SizeBytes || IsSynced(digest))
         {
             return;
         }

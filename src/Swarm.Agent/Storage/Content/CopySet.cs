@@ -14,4 +14,7 @@ internal sealed record CopySet(CampaignId Campaign, Digest List, int Count, long
 
     /// <summary>In a request: whether a keeper whose disk would be nearly full should leave it to others.</summary>
     internal bool NeedsSpareSpace { get; init; }
+
+    /// <summary>In a request: whether it counts only once it would survive a power cut.</summary>
+    internal bool NeedsSync { get; init; }
 }

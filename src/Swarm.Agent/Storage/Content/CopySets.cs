@@ -141,5 +141,5 @@ internal sealed class CopySets(AgentFolders folders)
             ? new CopySet(campaign, list, copies, bytes, owner, AgentId.TryParse(origin, out AgentId id) ? id : null)
             : null;
 
-    private string PathOf(CopySet set) => Path.Combine(folders.Copies, set.Campaign.Text, set.List.ToString());
+    internal string PathOf(CopySet set) => Path.Combine(folders.Copies, set.Campaign.Text, set.List.ToString());
 }

@@ -76,7 +76,42 @@ internal sealed class DiskContentStore : IContentStore
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal void MarkUpload(Digest digest) => _protection.Uploads.Add(digest);
 
-    /// <summary>Ends that protection, unless the blob was uploaded again after a time.</summary>
+    /// <summary>The same for content that nothing can make again, which must also survive a power cut.</summary>
+    /// <exception cref="SwarmException">The disk is full, or has failed.</exception>
+    internal Task KeepUploadAsync(Digest digest)
+    {
+        MarkUpload(digest);
+        return SyncAsync([digest], [_protection.Uploads.PathOf(digest)]);
+    }
+
+    /// <summary>Waits until pinned blobs and other files below the root would survive a power cut.</summary>
+    /// <exception cref="SwarmException">The disk is full, or has failed.</exception>
+    internal Task SyncAsync(IEnumerable<Digest> digests, IEnumerable<string> paths)
+    {
+        Digest[] blobs = [.. digests.Distinct()];
+        Array.ForEach(blobs, _blobs.MarkSynced);
+        return DurableFile.SyncAsync([.. blobs.SelectMany(_blobs.PlacesOf).Where(File.Exists), .. paths], Folders.Root);
+    }
+
+    /// <summary>Records a set whose blobs are pinned here, after syncing them if it needs that.</summary>
+    /// <exception cref="SwarmException">The disk is full, or has failed.</exception>
+    internal async Task KeepCopiesAsync(CopySet set)
+    {
+        if (!set.NeedsSync && !IsSynced(set.List))
+        {
+            Copies.Add(set);
+            return;
+        }
+
+        await SyncAsync(CopySets.DigestsOf(set.List, TryOpen), []);
+        Copies.Add(set with { NeedsSync = false });
+        await SyncAsync([], [Copies.PathOf(set)]);
+    }
+
+    /// <inheritdoc cref="BlobDirectory.IsSynced"/>
+    internal bool IsSynced(Digest digest) => _blobs.IsSynced(digest);
+
+    /// <summary>Ends the protection of an upload, unless the blob was uploaded again after a time.</summary>
     internal void UnmarkUpload(Digest digest, DateTimeOffset before) => _protection.Uploads.Remove(digest, before);
 
     /// <summary>Reserves space until the result is disposed of.</summary>
@@ -303,6 +338,11 @@ internal sealed class DiskContentStore : IContentStore
             {
                 await _sharing.CopyAsync(path, copy, cancellationToken);
                 Seal(copy, digest, ContentModes.Of(facts.IsExecutable, facts.Mode & ~denied));
+                if (IsSynced(digest))
+                {
+                    DurableFile.Sync(copy);
+                }
+
                 File.Move(copy, path, overwrite: true);
             }
             catch (IOException failure)

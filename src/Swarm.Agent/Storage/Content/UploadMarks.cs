@@ -77,5 +77,5 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
         }
     }
 
-    private string PathOf(Digest digest) => Path.Combine(folders.Uploads, digest.ToString());
+    internal string PathOf(Digest digest) => Path.Combine(folders.Uploads, digest.ToString());
 }

@@ -15,6 +15,8 @@ internal static class TaskRules
             "hashes a file for a peer; awaited by the request, and then by a task of the fabric",
         ["src/Swarm.Agent/Triggers/TriggerDriver.cs"] =
             "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
+        ["src/Swarm.Agent/Triggers/FolderSignal.cs"] = "reads inotify's events; Dispose ends it",
+        ["src/Swarm.Agent/Platform/FileBatch.cs"] = "syncs files; the caller awaits all threads",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Spawning/ExitDescriptor.cs"] =
