@@ -41,6 +41,31 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool("nats-server")]
+    public async Task The_same_command_after_an_interruption_is_refused_and_both_ways_to_go_on_work()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("sample") { Detached = new() { Files = [] } };
+            for (int spot = 1; spot <= 3; spot++)
+            {
+                await c.Step("ablate", spot).Bash($"echo {spot} >> {{swarm.ExecutionLog}}").AtMostOnce().WaitAsync();
+                if (spot == 2 && !File.Exists("go")) { System.Diagnostics.Process.GetCurrentProcess().Kill(); }
+            }
+            """);
+        await RunAsync(swarm, "--id", "first");
+
+        (await RunAsync(swarm)).AssertRefused(ExitCode.Usage, "'ablate-1'", "--id first", "campaign cancel first");
+        (await RunAsync(swarm, "--detach")).AssertRefused(ExitCode.Usage, "--id first");
+        Assert.Equal(1, (await swarm.JsonAsync("campaign", "list")).GetArrayLength());
+
+        (await swarm.RunAsync("campaign", "cancel", "first")).AssertSuccess();
+        await RunAsync(swarm, "--id", "second");
+        swarm.Open("go");
+        (await RunAsync(swarm, "--id", "second")).AssertSuccess();
+        Assert.Equal(["1", "2", "1", "2", "3"], swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
     public async Task An_agent_that_is_killed_and_started_again_follows_the_same_start()

@@ -218,6 +218,10 @@ public sealed partial class CoreQueries
     /// <summary>The header of a campaign, even of a deleted one; null if the id is free.</summary>
     public CampaignHeader? HeaderOf(CampaignId id) => _state.Ledger.Archive.HeaderOf(id);
 
+    /// <summary>Why a campaign's latest steps would repeat another's that start at most once; else null.</summary>
+    public string? GetRepetitionReason(CampaignGraph graph, CampaignOwner owner) =>
+        RepeatedRuns.GetRefusalReason(_state.Ledger, graph, owner.Name, graph.Latest);
+
     /// <summary>The archived campaigns that the host must pass with the next entry.</summary>
     public IReadOnlyList<CampaignHeader> ArchivedNeededBy(LogEntry entry) => [.. _state.Ledger.Archive.NeededBy(entry)];
 

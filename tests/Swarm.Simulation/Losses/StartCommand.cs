@@ -24,6 +24,7 @@ public sealed class StartCommand
         ["resumes"] = one => one.Resumes(),
         ["rivals"] = one => one.Rivals(),
         ["overtaken"] = one => one.Overtaken(),
+        ["repeated"] = one => one.Repeated(),
         ["lease"] = one => one.Lease(),
         ["lost-output"] = one => one.LostOutput(),
         ["absent-holder"] = one => one.AbsentHolder(),
@@ -141,6 +142,18 @@ public sealed class StartCommand
         Expect("b", ActivityState.Completed, starts: 1);
     }
 
+    // The same command runs a second time, at once and after the first campaign has ended.
+    private void Repeated()
+    {
+        Submit("a", pauseSeconds: 20, seconds: 0);
+        Submit("b", name: "a");
+        Require(Witness.Process!.Core.Queries.HeaderOf(CampaignId.Parse("b")) is null, "a second run is accepted");
+        Submit("c", "a", name: "a", seconds: 20);
+        Expect("c", ActivityState.Completed, starts: 1);
+        Submit("d", name: "a");
+        Expect("d", ActivityState.Completed, starts: 2);
+    }
+
     private void Lease()
     {
         Submit("a", edit: measure => measure with { ExpectedTime = TimeSpan.FromMinutes(1) });
@@ -203,7 +216,7 @@ public sealed class StartCommand
 
     private void Submit(
         string id, string? resumes = null, Func<ActivitySpec, ActivitySpec>? edit = null, int pauseSeconds = 0,
-        int seconds = 5)
+        int seconds = 5, string? name = null)
     {
         ActivitySpec measure = Step("measure", "prepare") with { StartsOnce = true };
         ActivitySpec[] steps =
@@ -214,7 +227,7 @@ public sealed class StartCommand
             Step("use", "prepare", "measure") with { After = ["rest"] },
         ];
         CampaignSettings settings = new() { ResumeFrom = resumes is null ? null : CampaignId.Parse(resumes) };
-        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, steps, [], settings);
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), name ?? id, steps, [], settings);
         Append(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])), seconds);
     }
 

@@ -227,6 +227,11 @@ internal sealed class SubmissionHandler(
                 }
 
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
+                if (core.Queries.GetRepetitionReason(document.Graph, document.Owner) is { } repetition)
+                {
+                    throw new SwarmException(ErrorCode.CampaignConflict, repetition);
+                }
+
                 List<string> waits = [];
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries, waits);

@@ -24,7 +24,9 @@ internal sealed partial class CampaignLedger
         applied.IgnoreReason = GetWriterProblem(campaign, author, entry)
             ?? (append.Number == program.Appends + 1 ? null : $"the campaign has {program.Appends} appends");
         int first = campaign.Activities.Length;
-        if (applied.IgnoreReason is not null || !TryGrow(campaign, entry, site, applied))
+        if (applied.IgnoreReason is not null
+            || IsRepeatedRun(campaign.Graph, campaign.Owner, append.Activities, applied)
+            || !TryGrow(campaign, entry, site, applied))
         {
             return;
         }

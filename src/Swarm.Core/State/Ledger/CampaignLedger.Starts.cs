@@ -1,3 +1,4 @@
+using Swarm.Core.Authorisation;
 using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
@@ -8,6 +9,14 @@ internal sealed partial class CampaignLedger
 {
     private bool StartsOnce(CampaignRecord campaign, int index) =>
         _protocol >= ProtocolVersion.StartControls && campaign.Graph.Activities[index].StartsOnce;
+
+    private bool IsRepeatedRun(
+        CampaignGraph graph, CampaignOwner owner, IEnumerable<ActivitySpec> steps, ApplyResult applied)
+    {
+        applied.IgnoreReason = _protocol < ProtocolVersion.RepeatedRuns ? null
+            : RepeatedRuns.GetRefusalReason(this, graph, owner.Name, steps);
+        return applied.IgnoreReason is not null;
+    }
 
     private void UseStart(CampaignRecord campaign, int index)
     {

@@ -168,6 +168,11 @@ internal sealed partial class CampaignLedger
         }
 
         submitted = ClosedUnlessKnown(ExpansionTransitions.AsKnownIn(_protocol, submitted));
+        if (IsRepeatedRun(submitted.Graph, submitted.Owner, submitted.Graph.Activities, applied))
+        {
+            return;
+        }
+
         CampaignRecord campaign = new(submitted, _sequence, _micros)
         {
             HasControls = _protocol >= ProtocolVersion.CampaignControls,
