@@ -17,6 +17,7 @@ internal sealed class PipelineFlags
     private static readonly (string Name, string Value, string Description)[] s_all =
     [
         ("--params", "FILE", "the values of its parameters, in YAML or JSON"),
+        ("--shared-params", "FILE", "the same for a file that also has the keys of other programs; --params wins"),
         ("--profile", "FILE", "resources, placement, batch options and environments by step; repeatable"),
         ("--until", "STEP", "stop after this step; repeatable"),
         ("--rerun", "STEP", "resume, and run this step again in any case; repeatable"),
@@ -63,7 +64,7 @@ internal sealed class PipelineFlags
     internal string[] Profiles => ValuesOf("--profile");
 
     /// <summary>The paths of the files of parameters.</summary>
-    internal string[] ParameterFiles => ValuesOf("--params");
+    internal string[] ParameterFiles => [.. ValuesOf("--shared-params"), .. ValuesOf("--params")];
 
     /// <summary>The command line for the parser: without the options before the file, or that of the help.</summary>
     internal string[] ForParser => AsksForOwnHelp ? ["campaign", "plan", _args[_file], "--", "--help"]
@@ -112,7 +113,9 @@ internal sealed class PipelineFlags
                 $"write {flag.Name} {s_all.First(one => one.Name == flag.Name).Value}")),
         ];
         Dictionary<string, ParameterFile.Value> values = [];
-        foreach (ParameterFile.Value value in ReadAll("--params", path => ParameterFile.Read(path, environment)))
+        List<ParameterFile.Value> shared = ReadAll("--shared-params", path => ParameterFile.Read(path, environment));
+        List<ParameterFile.Value> own = ReadAll("--params", path => ParameterFile.Read(path, environment));
+        foreach (ParameterFile.Value value in shared.Concat(own))
         {
             values[ParameterDraft.KeyOf(value.Name)] = value;
         }
@@ -121,7 +124,8 @@ internal sealed class PipelineFlags
         {
             Given = [.. _flags.Select(flag => flag.Name).Distinct()],
             AreBeforeFile = AreBeforeFile,
-            Values = values.Values.ToDictionary(one => one.Name, one => one.Texts),
+            Values = values.Values.Where(one => !one.IsNull).ToDictionary(one => one.Name, one => one.Texts),
+            SharedKeys = [.. shared.Select(one => one.Name)],
             Unusable = values.Where(one => one.Value.Problem is not null)
                 .ToDictionary(one => one.Key, one => one.Value.Problem!),
             Profile = ReadAll("--profile", path => ProfileFile.Read(path, environment)),

@@ -15,7 +15,7 @@ internal sealed class ParameterFile(SourceFile file)
     // Aliases of sections multiply the names.
     private int _charactersLeft = PipelineFile.MaxBytes;
 
-    /// <summary>Each key that has a value. The campaign's program checks their types.</summary>
+    /// <summary>Each key. The campaign's program checks their types.</summary>
     /// <exception cref="CampaignInvalidException">The whole file is wrong; each problem names its line.</exception>
     internal static IEnumerable<Value> Read(string path, Func<string, string?> environment) => PipelineFile.Read(
         path,
@@ -32,8 +32,7 @@ internal sealed class ParameterFile(SourceFile file)
     private void Add(string prefix, IReadOnlyList<YamlEntry> entries, CampaignProblem? ofSection)
     {
         ILookup<string, int> lines = entries.ToLookup(entry => entry.Key, entry => entry.Line);
-        foreach ((string key, int line, YamlValue value) in
-            entries.Where(entry => !entry.Value.IsNull).TakeWhile(_ => _charactersLeft >= 0))
+        foreach ((string key, int line, YamlValue value) in entries.TakeWhile(_ => _charactersLeft >= 0))
         {
             string name = prefix + Variables.Unmask(key);
             CampaignProblem? repeated = lines[key].Count() > 1 ? Twice(name, lines[key].Last()) : ofSection;
@@ -48,6 +47,14 @@ internal sealed class ParameterFile(SourceFile file)
             {
                 // YAML joins such a comment with the next key, whose value would be ignored.
                 file.Diagnostics.Error(file.At(line), "the line has a '//' comment", "remove it, or use '#'");
+            }
+            else if (value.IsNull)
+            {
+                CampaignProblem problem = At(
+                    line,
+                    $"{Diagnostics.Quote(name)} has no value, but its parameter has a default",
+                    "give it a value, or remove the key to get the default");
+                _values.TryAdd(ParameterDraft.KeyOf(name), new Value(name, [], problem) { IsNull = true });
             }
             else if (value.Entries is { } section)
             {
@@ -66,7 +73,7 @@ internal sealed class ParameterFile(SourceFile file)
         string[] texts = [.. items.Select(item => Variables.Unmask(item.Text ?? ""))];
         CampaignProblem? problem = repeated
             ?? items.Select(item => ProblemOf(name, item)).FirstOrDefault(one => one is not null);
-        if (_values.TryGetValue(ParameterDraft.KeyOf(name), out Value? earlier))
+        if (_values.TryGetValue(ParameterDraft.KeyOf(name), out Value? earlier) && !earlier.IsNull)
         {
             problem ??= earlier.Problem ?? (earlier.Texts.SequenceEqual(texts) ? null : Twice(name, line));
         }
@@ -94,5 +101,9 @@ internal sealed class ParameterFile(SourceFile file)
     private CampaignProblem At(int line, string what, string remedy) => new(null, $"{file.At(line)}: {what}", remedy);
 
     /// <summary>A key with its texts, of which a list has several, or with the reason why it cannot be used.</summary>
-    internal sealed record Value(string Name, string[] Texts, CampaignProblem? Problem);
+    internal sealed record Value(string Name, string[] Texts, CampaignProblem? Problem)
+    {
+        /// <summary>Whether the key has no value, which suits only a parameter whose default is null.</summary>
+        internal bool IsNull { get; init; }
+    }
 }

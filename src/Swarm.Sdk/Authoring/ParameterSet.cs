@@ -39,25 +39,9 @@ internal sealed class ParameterSet
     internal IEnumerable<string> Files => _declared.Values.SelectMany(one => one.Value as object?[] ?? [one.Value])
         .OfType<UserFile>().Select(file => file.Path).Where(File.Exists);
 
-    /// <summary>One warning about the keys in the file of parameters that the campaign does not use.</summary>
-    internal IEnumerable<string> Warnings
-    {
-        get
-        {
-            // A key that resembles a parameter is the likeliest mistake.
-            string[] known = [.. _declared.Values.Select(one => one.Draft.Name)];
-            string[] keys =
-                [.. UnusedKeys.OrderByDescending(key => known.Any(name => KeySpelling.Resembles(key, name)))];
-            string named = string.Join(", ", keys.Take(MaxNamedKeys).Select(key => $"'{Printable.Of(key, 60)}'"))
-                + (keys.Length > MaxNamedKeys ? $" and {keys.Length - MaxNamedKeys} more" : "");
-
-            // Any of the keys may have been meant for any of these, so all are named.
-            string defaults = _absent.Count == 0 ? ""
-                : $"; these parameters keep their defaults: {string.Join(", ", _absent.Select(name => $"'{name}'"))}";
-            return keys.Length == 0 ? []
-                : [$"--params has keys that are no parameters, and are ignored: {named}{defaults}"];
-        }
-    }
+    /// <summary>One warning about the keys in the files of parameters that the campaign does not use.</summary>
+    internal IEnumerable<string> Warnings => UnusedKeys.Except(_launch.Pipeline.SharedKeys).ToArray() is [_, ..] keys
+        ? [$"--params has keys that are no parameters, and are ignored: {ListOf(keys)}"] : [];
 
     private IEnumerable<string> UnusedKeys => _launch.Pipeline.Values.Keys
         .Where(key => !ParameterDraft.IsExtension(key) && !_declared.ContainsKey(ParameterDraft.KeyOf(key)));
@@ -76,6 +60,12 @@ internal sealed class ParameterSet
             if (_launch.Pipeline.Values.FirstOrDefault(one => ParameterDraft.KeyOf(one.Key) == key).Value
                 is not { } inFile)
             {
+                // A null in the file cannot mean "none" unless that is the default.
+                if (parameter.Default is not null && _launch.Pipeline.Unusable.GetValueOrDefault(key) is { } isNull)
+                {
+                    _problems.Add(isNull);
+                }
+
                 _absent.Add(parameter.Name);
                 CheckAbsent(parameter, isRefused: _problems.Count > before);
                 return Declare(parameter, parameter.Default, before);
@@ -115,6 +105,13 @@ internal sealed class ParameterSet
     /// <summary>The same once all parameters are declared, when no argument may be left.</summary>
     /// <exception cref="CampaignInvalidException">A value is missing, wrong or unknown.</exception>
     internal void RequireComplete() => Require(Unknown().Select(one => one.Problem));
+
+    private static string ListOf(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MaxNamedKeys).Select(name => $"'{Printable.Of(name, 60)}'"))
+        + (names.Count > MaxNamedKeys ? $" and {names.Count - MaxNamedKeys} more" : "");
+
+    private static bool IsInSection(string key, string name) =>
+        ParameterDraft.KeyOf(key).StartsWith($"{ParameterDraft.KeyOf(name)}.", StringComparison.Ordinal);
 
     private static Array ArrayOf(ParameterDraft parameter, object?[] values)
     {
@@ -244,19 +241,18 @@ internal sealed class ParameterSet
             yield return (new(null, $"there is no parameter '{Printable.Of(name, 60)}'", remedy), meant is not null);
         }
 
-        // A key of the file is a mistake only if a parameter that it may stand for has got no value.
-        foreach (string key in UnusedKeys.Except(names))
+        // Any key of the file may have been meant for any parameter that has got no value.
+        string[] keys = [.. UnusedKeys.Except(names).Except(_launch.Pipeline.SharedKeys)];
+        if (keys.Length > 0 && _absent.Count > 0)
         {
-            if (_absent.Where(name => KeySpelling.IsMisspelling(key, name)).MinBy(name => EditDistance.Of(key, name))
-                is { } meant)
-            {
-                string remedy =
-                    $"did you mean '{meant}'? If the key is for another program, give '{meant}' a value too";
-                yield return (new(null, $"there is no parameter '{Printable.Of(key, 60)}'", remedy), true);
-            }
+            string? meant = keys.Select(key => EditDistance.Nearest(key, _absent)).FirstOrDefault(one => one != null);
+            string what = $"there is no parameter {ListOf(keys)}, and --params gives no value to {ListOf(_absent)}";
+            string remedy = (meant is null ? "correct the file." : $"did you mean '{meant}'?")
+                + " If other programs read the file too, pass it with --shared-params";
+            yield return (new(null, what, remedy), meant is not null);
         }
 
-        foreach (string name in _absent.Where(name => UnusedKeys.Any(key => KeySpelling.IsInSection(key, name))))
+        foreach (string name in _absent.Where(name => UnusedKeys.Any(key => IsInSection(key, name))))
         {
             yield return (new(null, $"the parameter '{name}' is a section in --params", "give it a value"), true);
         }

@@ -17,7 +17,10 @@ internal sealed record PipelineOptions
     /// <summary>The values of the file of parameters; a list has several.</summary>
     public IReadOnlyDictionary<string, string[]> Values { get; set; } = ReadOnlyDictionary<string, string[]>.Empty;
 
-    /// <summary>Why some of those cannot be used, by <see cref="ParameterDraft.KeyOf"/> of their names.</summary>
+    /// <summary>The names from <c>--shared-params</c>, which need not be parameters.</summary>
+    public IReadOnlyList<string> SharedKeys { get; set; } = [];
+
+    /// <summary>Why values cannot be used or are null, by <see cref="ParameterDraft.KeyOf"/> of their names.</summary>
     public IReadOnlyDictionary<string, CampaignProblem> Unusable { get; set; } =
         ReadOnlyDictionary<string, CampaignProblem>.Empty;
 

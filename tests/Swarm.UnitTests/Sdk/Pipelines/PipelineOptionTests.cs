@@ -74,7 +74,8 @@ public sealed class PipelineOptionTests : IDisposable
     }
 
     [Theory]
-    [InlineData("genome:\n  biuld: v7", "no parameter 'genome.biuld'; did you mean 'genome.build'?")]
+    [InlineData("genome:\n  biuld: v7", "no value to 'genome.build'; did you mean 'genome.build'?")]
+    [InlineData("genome:\n  build: null", "p.yaml:2: 'genome.build' has no value, but its parameter has a default")]
     [InlineData("genome.build: a\ngenome:\n  build: b", "p.yaml:3: 'genome.build' is given twice")]
     [InlineData("genome:\n  build: [{a: b}]", "p.yaml:2: 'genome.build' has a value that is a mapping")]
     [InlineData("genome:\n  build: a\n  build: a", "p.yaml:3: 'genome.build' is given twice")]
@@ -83,7 +84,7 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("genome:\n  build: {name: a}", "'genome.build' is a section")]
     [InlineData("```yaml\ngenome.build: a\n```", "p.yaml:1: the line is a code fence")]
     [InlineData("{\n  // old\n  \"genome.build\": \"a\"\n}", "p.yaml:2: the line has a '//' comment")]
-    [InlineData("Genome_Build: a", "did you mean 'genome.build'?")]
+    [InlineData("Genome_Build: a", "no parameter 'Genome_Build', and --params gives no value to 'genome.build'")]
     [InlineData("genome:\n  buld: v7", "did you mean 'genome.build'?")]
     public async Task A_wrong_key_in_a_section_is_refused(string text, string expected)
     {
@@ -98,27 +99,48 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("adapter2")]
     [InlineData("min_quality")]
     [InlineData("genome")]
-    public async Task The_warning_about_a_key_names_the_parameters_that_keep_their_defaults(string key)
+    public async Task A_key_that_is_no_parameter_is_refused_while_a_parameter_keeps_its_default(string key)
     {
         Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", $"{key}: 60\nthreads: 2"));
         campaign.Noop("n");
         string[] names = ["min_qual", "threads", "genome.build", "adapter1"];
+        Array.ForEach(names, name => campaign.Parameter(name, "", 1));
 
-        Assert.Equal([1, 2, 1, 1], names.Select(name => campaign.Parameter(name, "", 1)).ToArray());
-        Assert.EndsWith(
-            $"ignored: '{key}'; these parameters keep their defaults: 'min_qual', 'genome.build', 'adapter1'",
-            Assert.Single((await campaign.FreezeAsync(default)).Warnings));
+        string refusal = await RefusalOf(campaign);
+
+        Assert.Contains($"'{key}', and --params gives no value to 'min_qual', 'genome.build', 'adapter1'", refusal);
+        Assert.Contains("--shared-params", refusal);
     }
 
     [Fact]
-    public async Task Keys_that_are_no_parameters_get_one_warning_whatever_they_hold()
+    public async Task It_gets_only_a_warning_if_every_parameter_has_a_value()
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write("p.json", """{"other": 1, "threads": 2}"""));
+        campaign.Noop("n");
+
+        Assert.Equal(2, campaign.Parameter("threads", "", 1));
+        Assert.EndsWith("ignored: 'other'", Assert.Single((await campaign.FreezeAsync(default)).Warnings));
+    }
+
+    [Fact]
+    public async Task A_null_suits_a_parameter_whose_default_is_null()
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write("p.json", """{"targets": null, "other": null}"""));
+        campaign.Noop("n");
+
+        Assert.Null(campaign.Parameter<string?>("targets", "", null));
+        Assert.Empty((await campaign.FreezeAsync(default)).Warnings);
+    }
+
+    [Fact]
+    public async Task The_other_keys_of_a_shared_file_are_ignored_whatever_they_hold()
     {
         string text = "k: 1\ntools: [{a: b}]\ntmp: ${UNSET}\ntwice: 1\ntwice: 2\nread1: \\${a}\nread2: b\nrate: [[1]]\n"
             + string.Concat(Enumerable.Range(0, 2000).Select(i => $"other{i}: {i}\n")) + "bwa: {threads: 8}";
         Campaign campaign = _folder.Start(new()
         {
             Arguments = ["--rate", "2"],
-            Pipeline = new PipelineFlags(["campaign", "run", "x.cs", "--params", _folder.Write("p.yaml", text)])
+            Pipeline = new PipelineFlags(["campaign", "run", "x.cs", "--shared-params", _folder.Write("p.yaml", text)])
                 .Read(_ => null),
         });
         campaign.Noop("n");
@@ -127,9 +149,7 @@ public sealed class PipelineOptionTests : IDisposable
         Assert.Equal(
             (5, 2, 4),
             (campaign.Parameter("n", "", 5), campaign.Parameter("rate", "", 0), campaign.Parameter("threads", "", 4)));
-        Assert.Contains(
-            "ignored: 'read2', 'bwa.threads', 'k', 'tools', 'tmp' and 2001 more;",
-            Assert.Single((await campaign.FreezeAsync(default)).Warnings));
+        Assert.Empty((await campaign.FreezeAsync(default)).Warnings);
     }
 
     [Fact]
