@@ -270,8 +270,8 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         (await home.RunAsync(run)).AssertRefused(ExitCode.Usage, "c.Detached = new() { Files");
         (await home.RunAsync([.. run, "missing"])).AssertRefused(ExitCode.Usage, "does not exist");
         await using ChildProgram handing = home.Start([.. run, "raw/7"], KeyValuePair.Create("MODE", (string?)"fast"));
-        CommandResult handedOver = (await handing.WaitAsync(s_limit)).AssertSuccess();
-        Assert.Matches("(?s)reads the variable MODE, but.*may open '[^']*raw/8'", handedOver.Error);
+        (await handing.WaitAsync(s_limit)).AssertRefused(ExitCode.Usage, "reads the variable MODE, but");
+        Assert.Matches("may open '[^']*raw/8'", (await home.RunAsync([.. run, "raw/7"])).AssertSuccess().Error);
 
         CommandResult end = (await home.RunAsync("campaign", "watch", "last", "--local")).AssertSuccess();
         Assert.Matches("plot.svg'. To keep a file, let a step write it as a Result", end.Output + end.Error);

@@ -325,7 +325,7 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
 
         CommandResult result = await RunAsync(home, $$"""
             var c = new Swarm.Sdk.Campaign("lost");
-            Environment.SetEnvironmentVariable("SCALE", "5");
+            AppContext.SetData("scale", "5");
             var (sums, log) = (new int[2], new List<string> { S.Scale.Value });
             c.Step("sum").Map([1], i => sums[i] = i);
             c.Step("log").Call(() => log.Add("done"));
@@ -335,7 +335,7 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
             await c.DispatchAsync();
             static class S
             {
-                public static readonly Lazy<string> Scale = new(() => $"{Environment.GetEnvironmentVariable("SCALE")}");
+                public static readonly Lazy<string> Scale = new(() => $"{AppContext.GetData("scale")}");
             }
             """);
 
@@ -343,6 +343,6 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
             ["3 failed", "captured 'sums'", "captured 'log'", "outputs: 'table.csv'", "'S.Scale' has another value"],
             text => Assert.Contains(text, result.Output));
         Assert.Contains("changed its copy of argument 1 and returns nothing", result.Output);
-        Assert.All(["as a string", "reads the variable SCALE"], text => Assert.Contains(text, result.Error));
+        Assert.Contains("as a string", result.Error);
     }
 }

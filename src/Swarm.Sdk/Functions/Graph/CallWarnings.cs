@@ -5,8 +5,9 @@ using Swarm.Sdk.Functions.Code;
 namespace Swarm.Sdk.Functions.Graph;
 
 /// <summary>Finds the files, variables and rules that a function has in the program, but not where it runs.</summary>
+/// <param name="problems">Receives what would give the function other values than the program has.</param>
 /// <param name="warnings">Receives at most one warning about the paths of each function.</param>
-internal sealed class CallWarnings(List<string> warnings)
+internal sealed class CallWarnings(List<CampaignProblem> problems, List<string> warnings)
 {
     private const int MaxWarnings = 5;
     private const int MaxLookups = 10_000;
@@ -32,8 +33,10 @@ internal sealed class CallWarnings(List<string> warnings)
         bool isFirst = !_uses.TryGetValue(reach, out FileUse? use);
         foreach (string name in isFirst ? ShellVariables.ReadBy(reach).Where(one => !IsSetBy(call, one)).Take(1) : [])
         {
-            Warn(call, $"reads the variable {Printable.Of(name)}, but functions do not get the variables of your "
-                + "shell; read it outside the function");
+            problems.Add(new(
+                call.Name,
+                $"it reads the variable {Printable.Of(name)}, but functions do not get the variables of your shell",
+                "read it outside the function; or, if you mean the agent's value, unset it in your shell"));
         }
 
         if (isFirst && CallCulture.FindDifference(reach) is { } difference)
@@ -44,7 +47,10 @@ internal sealed class CallWarnings(List<string> warnings)
         if (isFirst && AsksForFileTime(reach) && call.Draft.Inputs.Any(one => Campaign.Read(one.Input)
             is DataRef.Relative bundled && UserFiles.PathOf(bundled.Path) is not null))
         {
-            Warn(call, "asks for the time of a file, but gets a copy with other times; pass the time as an argument");
+            problems.Add(new(
+                call.Name,
+                "it asks for the time of a file, but gets a copy with other times",
+                "pass the time as an argument"));
         }
 
         if ((use = isFirst ? _uses[reach] = new(reach) : use) is null)

@@ -15,7 +15,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private readonly StaticFields _statics = new(problems, warnings);
     private readonly CallSource _source = new();
     private readonly OutsideVersions _outside = new();
-    private readonly CallWarnings _warnings = new(warnings);
+    private readonly CallWarnings _warnings = new(problems, warnings);
     private readonly Dictionary<object[], CallKeys> _keys = new(EqualityComparer<object[]>.Create(
         (one, other) => one!.SequenceEqual(other!), all => all.Aggregate(0, HashCode.Combine)));
 

@@ -125,10 +125,21 @@ public sealed class UnsentFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("""Call(() => file.LastWriteTime)""", "asks for the time of a file")]
+    [InlineData("""Call(() => Environment.GetEnvironmentVariable("SET_ONLY_HERE"))""", "the variable SET_ONLY_HERE")]
+    public async Task A_function_that_would_see_another_value_is_refused(string call, string reason)
+    {
+        Environment.SetEnvironmentVariable("SET_ONLY_HERE", "1");
+        Campaign campaign = _programs.Run($"{Start} _ = c.Step(\"a\").{call};").Campaign;
+
+        Assert.Contains(
+            reason, (await Assert.ThrowsAsync<CampaignInvalidException>(() => campaign.FreezeAsync(default))).Message);
+    }
+
+    [Theory]
     [InlineData("""Call(() => File.ReadAllText("../work/config.json"))""", "is not sent; to read it, pass a UserFile")]
     [InlineData("""Call(p => File.WriteAllText(p, ""), Path.GetFullPath(name))""", "it; to write it, make a Result(")]
     [InlineData("""Call(() => file.FullName + Directory.GetFiles(".").Length)""", "GetFiles in a lambda in 'Main'")]
-    [InlineData("""Call(() => file.LastWriteTime)""", "asks for the time of a file")]
     [InlineData("""Call(n => Has($"conf{n}.json"), 1)""", "with File.Exists in 'Has'")]
     [InlineData("""Call(() => File.ReadLines(file.FullName).Count(File.Exists))""", "with File.Exists")]
     [InlineData("""Call(Try, 1)""", "with File.ReadAllText in 'Try'")]
