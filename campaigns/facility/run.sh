@@ -24,8 +24,9 @@ root=$(root_of instrument)
 mkdir -p "$root/frames"
 
 # The instrument renames each frame when it is complete, so the trigger need not wait for it to settle.
+# Each campaign replaces the plan on purpose.
 "$SWARM" trigger add frames "$here/campaign.cs" --watch instrument://frames --pattern '*.pgm' --settle 1ms --existing \
-  --rate 10000/h --output quiet >/dev/null
+  --rate 10000/h --fixed-paths --output quiet >/dev/null
 
 if [ -n "$kill_at" ]; then
   {

@@ -51,6 +51,29 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_later_version_of_a_file_supersedes_its_campaign_and_the_trigger_does_not_expire()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");
+        string folder = Directory.CreateDirectory(Path.Combine(swarm.Founder.StateFolder, "data", "in")).FullName;
+        JsonElement added = await swarm.JsonAsync(
+            "trigger", "add", "frames", Template(swarm), "--watch", "scope://in", "--settle", "100ms");
+        Assert.Equal(2200, DateTime.UnixEpoch.AddMicroseconds(added.GetProperty("expiresMicros").GetInt64()).Year);
+
+        foreach ((int number, string name) in new[] { (1, "scan"), (2, "other"), (3, "scan") })
+        {
+            File.AppendAllText(Path.Combine(folder, name), "half");
+            await WaitForCampaignAsync(swarm, "frames", number);
+        }
+
+        JsonElement[] all = [.. (await swarm.JsonAsync("campaign", "list")).EnumerateArray().OrderBy(IdOf)];
+        Assert.Equal([IdOf(all[2]), "", ""], all.Select(one => one.GetProperty("supersededBy").GetString() ?? ""));
+        Assert.Matches(
+            $"superseded by +{IdOf(all[2])}", (await swarm.RunAsync("campaign", "show", IdOf(all[0]))).Output);
+
+        static string IdOf(JsonElement campaign) => campaign.GetProperty("id").GetString()!;
+    }
+
+    [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     public async Task A_schedule_continues_when_the_agent_that_fires_it_is_killed()
     {
@@ -151,9 +174,12 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
             campaign.Transfer("last", from: Trigger.File, to: "scope://last");
             await campaign.DispatchAsync();
             """);
-        (await swarm.RunAsync(
-            "trigger", "add", "runs", template, "--watch", "scope://in", "--pattern", "*/r*", "--marker", "done"))
-            .AssertSuccess();
+        string[] add =
+            ["trigger", "add", "runs", template, "--watch", "scope://in", "--pattern", "*/r*", "--marker", "done"];
+        CommandResult refused = await swarm.RunAsync(add);
+        refused.AssertRefused(2, "'scope://last'", "--fixed-paths");
+        Assert.DoesNotContain("scope://all", refused.Error);
+        (await swarm.RunAsync([.. add, "--fixed-paths"])).AssertSuccess();
 
         const string Report = "replaced a different file at .*scope://last/frame";
         foreach ((int number, string content) in new[] { (1, "same"), (2, "same"), (3, "other") })
@@ -187,7 +213,8 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
             campaign.Transfer("keep", from: count.Retry(0).Output, to: "scope://in");
             await campaign.DispatchAsync();
             """);
-        (await swarm.RunAsync("trigger", "add", "sum", template, "--watch", "scope://in", "--settle", "100ms"))
+        (await swarm.RunAsync(
+            "trigger", "add", "sum", template, "--watch", "scope://in", "--settle", "100ms", "--fixed-paths"))
             .AssertSuccess();
 
         // The first firing fails until the second has published its file.
@@ -204,7 +231,7 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
             "file stays at", (await swarm.RunAsync("campaign", "show", first)).Output, StringComparison.Ordinal);
 
         // Files fire in order, so the total would come before this one.
-        (await swarm.RunAsync("trigger", "update", "sum", template)).AssertSuccess();
+        (await swarm.RunAsync("trigger", "update", "sum", template, "--fixed-paths")).AssertSuccess();
         await swarm.Founder.KillAsync();
         await swarm.Founder.StartAsync();
         File.WriteAllText($"{folder}/c", "last");
@@ -257,8 +284,12 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         Assert.Contains("'one' may be in a circle", (await swarm.RunAsync("status")).AssertSuccess().Output);
 
         // What a step has made gets a new time where it is published, so it fires even with the same content.
-        (await swarm.RunAsync("trigger", "update", "one", template, "--", "scope://two", "copy")).AssertSuccess();
-        (await swarm.RunAsync("trigger", "update", "two", template, "--", "scope://one", "copy")).AssertSuccess();
+        foreach ((string name, string next) in new[] { ("one", "two"), ("two", "one") })
+        {
+            (await swarm.RunAsync(
+                "trigger", "update", name, template, "--fixed-paths", "--", $"scope://{next}", "copy")).AssertSuccess();
+        }
+
         File.WriteAllText($"{data}/one/a", "stays the same");
         await Until.HoldsAsync(
             async () => await swarm.RunAsync("status", "--output", "json") is { ExitCode: not 0 } status

@@ -91,6 +91,9 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     internal static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
 
+    [DllImport("libc", EntryPoint = "geteuid")]
+    internal static extern uint UserId();
+
     [DllImport("libc", EntryPoint = "close")]
     internal static extern int Close(int descriptor);
 

@@ -9,19 +9,21 @@ namespace Swarm.Agent.Triggers;
 /// <param name="trigger">The trigger's definition.</param>
 /// <param name="folder">The real path of its folder.</param>
 /// <param name="pending">The sets that have not fired.</param>
+/// <param name="writers">Tells which of them are still being written.</param>
 /// <param name="digests">Hashes the files; null if the swarm's protocol has no versions.</param>
 /// <param name="time">The clock.</param>
 internal sealed class BatchBuilder(
-    TriggerDefinition trigger, string folder, PendingSets pending, FileDigestCache? digests, TimeProvider time)
+    TriggerDefinition trigger,
+    string folder,
+    PendingSets pending,
+    Writers writers,
+    FileDigestCache? digests,
+    TimeProvider time)
 {
     // With the definition, the paths must fit into one log entry.
     private const int MaxPathBytes = 192 << 10;
 
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromMinutes(1);
-
-    private readonly Lazy<ILookup<string, string>> _open = new(() => OpenWriters.Below(folder)
-        .SelectMany(RefPath.WithFolders, (file, within) => (File: file, Within: within))
-        .ToLookup(one => one.Within, one => one.File, StringComparer.Ordinal));
 
     /// <summary>The files to fire now, oldest first; empty if there are none or their batch is not full yet.</summary>
     internal async Task<TriggerFile[]> BuildAsync(CampaignGraph template, CancellationToken cancellationToken)
@@ -62,7 +64,13 @@ internal sealed class BatchBuilder(
 
         foreach (PendingSet one in settled.OrderBy(one => one.Set, DataSet.ByAge))
         {
-            one.OpenFile = FindOpenFile(one.Set);
+            if (time.GetElapsedTime(one.Since).TotalMicroseconds < terms.UnseenSettleMicros
+                && writers.MayBeUnseen(one.Set))
+            {
+                continue;
+            }
+
+            one.OpenFile = writers.FindOpenFile(one.Set);
             if (one.OpenFile is not null || !pending.IsCurrent(one))
             {
                 continue;
@@ -90,9 +98,6 @@ internal sealed class BatchBuilder(
 
     private bool MayTry(PendingSet one) => one.Set.IsUsable && (one.Refusal is not { } refusal
         || refusal.Definition != trigger.Digest || time.GetElapsedTime(refusal.At) >= s_retryAfter);
-
-    private string? FindOpenFile(DataSet set) =>
-        set.Files.SelectMany(file => _open.Value[RefPath.Join(folder, file.Path)]).FirstOrDefault();
 
     private void SetRefusal(PendingSet one, string? why) =>
         one.Refusal = why is null ? null : (why, time.GetTimestamp(), trigger.Digest);

@@ -1,3 +1,4 @@
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Ownership;
@@ -27,6 +28,13 @@ internal sealed class FolderWatcher(
     private FiredFiles? _fired;
     private DataSetFinder? _finder;
     private PendingSets? _pending;
+    private bool? _mayBeShared;
+
+    /// <summary>What its <see cref="FolderSignal"/> has shown of the writers.</summary>
+    internal WriterEvents Events { get; } = new();
+
+    /// <summary>Finds the file system of a folder.</summary>
+    internal required Func<string, FileSystemKind> FileSystemOf { get; init; }
 
     /// <summary>Why the folder cannot be watched; null if it can.</summary>
     internal string? Problem { get; private set; }
@@ -82,16 +90,23 @@ internal sealed class FolderWatcher(
 
     /// <summary>The files to fire after a refresh, oldest first; empty if none are due.</summary>
     internal async Task<TriggerFile[]> NextAsync(
-        TriggerDefinition trigger, CampaignGraph template, bool namesVersions, CancellationToken cancellationToken) =>
-        _pending is null ? []
-        : await new BatchBuilder(trigger, _finder!.Folder, _pending, namesVersions ? digests : null, time)
+        TriggerDefinition trigger, CampaignGraph template, bool namesVersions, CancellationToken cancellationToken)
+    {
+        if (_pending is null)
+        {
+            return [];
+        }
+
+        Writers writers = new(_finder!.Folder, Events, _mayBeShared ??= FileSystemOf(_finder.Folder).MayBeShared);
+        return await new BatchBuilder(trigger, _finder.Folder, _pending, writers, namesVersions ? digests : null, time)
             .BuildAsync(template, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _pending?.Dispose();
-        (_pending, _finder) = (null, null);
+        (_pending, _finder, _mayBeShared) = (null, null, null);
     }
 
     private void Report(TriggerTerms terms)

@@ -64,7 +64,7 @@ internal sealed class TriggerDriver(
     /// <summary>Fires until the trigger is removed.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        using FolderSignal signal = new(time);
+        using FolderSignal signal = new(watcher?.Events ?? new(), time);
         while (await reader.QueryAsync(Read, cancellationToken) is { } turn)
         {
             (bool hasFired, string? problem) = (false, null);

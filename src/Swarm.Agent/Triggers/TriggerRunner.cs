@@ -94,7 +94,10 @@ internal sealed class TriggerRunner(
         fabric.Owners,
         fabric.Outside,
         time,
-        (path, why) => Log.FileSkipped(logger, trigger.Terms.Name, Printable.Of(path, 200), Printable.Of(why, 400)));
+        (path, why) => Log.FileSkipped(logger, trigger.Terms.Name, Printable.Of(path, 200), Printable.Of(why, 400)))
+    {
+        FileSystemOf = FileSystemKind.Of,
+    };
 
     private bool TryDeleteOldJournals()
     {

@@ -33,11 +33,11 @@ internal static class CaOptions
     };
 
     /// <summary>An option whose value is a duration such as <c>15m</c>.</summary>
-    internal static Option<TimeSpan> Span(string name, string description, TimeSpan byDefault) => new(name)
+    internal static Option<TimeSpan> Span(string name, string description, TimeSpan? byDefault = null) => new(name)
     {
         Description = description,
         HelpName = "15m|2h|7d",
-        DefaultValueFactory = _ => byDefault,
+        DefaultValueFactory = byDefault is { } span ? _ => span : null,
         CustomParser = Read,
     };
 

@@ -19,6 +19,7 @@ internal static class CampaignReports
         new("state", "state", c => StateOf(c), Rank: Rank.High),
         new("program", "", c => ProgramOf(c)),
         new("pinned", "", c => Cell.Of(c.IsPinned)),
+        new("supersededBy", "", c => Cell.Of(c.SupersededBy)),
         new("activities", "activities", c => Cell.Of(c.Activities), IsNumber: true),
         new("completed", "completed", c => Cell.Count(c.Completed), IsNumber: true),
         new("reused", "", c => Cell.Count(c.Reused)),
@@ -44,6 +45,7 @@ internal static class CampaignReports
         .Field("name", "name", summary.Name)
         .Field("owner", "owner", summary.Owner)
         .Field("resumedFrom", "resumes", summary.ResumedFrom)
+        .Field("supersededBy", "superseded by", summary.SupersededBy)
         .Field("state", "state", StateOf(summary))
         .Field("program", "", ProgramOf(summary))
         .Field("pinned", "", new Cell(summary.IsPinned, ""))
@@ -79,7 +81,8 @@ internal static class CampaignReports
 
     private static Cell StateOf(CampaignSummary campaign)
     {
-        string state = StateText(campaign.State, campaign.Program);
+        string state = StateText(campaign.State, campaign.Program)
+            + (campaign.SupersededBy.Length > 0 ? ", superseded" : "");
         return Cell.Of(campaign.State) with { Text = campaign.IsPinned ? $"{state} (pinned)" : state };
     }
 

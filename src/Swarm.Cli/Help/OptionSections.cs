@@ -24,7 +24,7 @@ internal static class OptionSections
         ("worker start", Rare, "--reconnect --scratch --cache-mib --copy"),
         ("trigger add", "Data sets of several files", "--folders --marker --stem --incomplete-after"),
         ("trigger add", "Batches and timing", "--batch --batch-wait --settle"),
-        ("trigger add", "Limits", "--concurrency --rate --expires"),
+        ("trigger add", "Limits", "--concurrency --rate --expires --fixed-paths"),
         ("ca token", Rare, "--uses --good-for --folder --by --at"),
     ];
 

@@ -20,7 +20,8 @@ internal static class AddCommand
         Func<TriggerSettings, DateTimeOffset, TriggerSettings> WithLimits,
         FileInfo File,
         IReadOnlyList<string> Arguments,
-        IReadOnlyList<string> Warnings);
+        IReadOnlyList<string> Warnings,
+        bool HasFixedPaths);
 
     internal static Command Create(CommandBinder binder) => Create(
         binder, new("add", "Start a campaign for each new file, data set or batch, or on a schedule"), isUpdate: false);
@@ -36,11 +37,15 @@ internal static class AddCommand
         Argument<string[]> arguments = ProgramArguments.Create();
         TriggerOptions when = new();
         LimitOptions limits = new(isUpdate);
+        Option<bool> fixedPaths = new(FixedPaths.Flag)
+        {
+            Description = "Accept steps that write to the same destination for every new file",
+        };
         Array.ForEach<Argument>([name, file, arguments], command.Add);
 
         // An update knows them only to refuse them; otherwise they would go to the program.
         Array.ForEach(when.All, option => option.Hidden = isUpdate);
-        foreach (Option option in when.All.Concat(limits.All))
+        foreach (Option option in when.All.Concat(limits.All).Append(fixedPaths))
         {
             command.Add(option);
         }
@@ -63,7 +68,8 @@ internal static class AddCommand
                     CampaignLaunch.Checked(named, id: null).Extension == ".cs" ? named : throw new FormatException(
                         $"'{named}' is not a C# file. A trigger needs a campaign program, such as campaign.cs."),
                     parsed.GetValue(arguments) ?? [],
-                    warnings);
+                    warnings,
+                    parsed.GetValue(fixedPaths));
             },
             RunAsync);
     }
@@ -93,6 +99,10 @@ internal static class AddCommand
         using SwarmClient client = SwarmClient.Connect(agents);
         TriggerSettings settings = options.Source ?? await ReadSettingsAsync(client, options.Name, cancellationToken);
         settings = options.WithLimits(settings, context.Time.GetUtcNow());
+        if (settings.Folder.Length > 0 && !options.HasFixedPaths)
+        {
+            FixedPaths.RequireNone(graph);
+        }
 
         // The source is left out, because the record is stored again with every campaign of the trigger.
         LaunchRecord record = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) };

@@ -28,15 +28,14 @@ internal sealed class LimitOptions
         DefaultValueFactory = _ => "1000/h",
     };
 
-    private readonly Option<TimeSpan> _expires =
-        CaOptions.Span("--expires", "Stop starting campaigns after this time", TimeSpan.FromDays(30));
+    private readonly Option<TimeSpan> _expires = CaOptions.Span("--expires", "Stop starting campaigns after this time");
 
     internal LimitOptions(bool isUpdate)
     {
         if (isUpdate)
         {
             _concurrency.Description = "Most unfinished campaigns at a time";
-            (_rate.DefaultValueFactory, _expires.DefaultValueFactory) = (null, null);
+            _rate.DefaultValueFactory = null;
             Array.ForEach(All, option => option.Description += " (default: unchanged)");
         }
     }

@@ -14,6 +14,9 @@ internal sealed class TriggerOptions
     // Long enough for a marker that is created and then written.
     private static readonly TimeSpan s_markerSettle = TimeSpan.FromMilliseconds(200);
 
+    // An NFS client keeps writes for 30 s, and a file's status for up to 60 s.
+    private static readonly TimeSpan s_unseenSettle = TimeSpan.FromMinutes(2);
+
     private readonly DataSetOptions _sets = new();
 
     private readonly Option<string?> _watch = new("--watch")
@@ -41,7 +44,8 @@ internal sealed class TriggerOptions
 
     private readonly Option<TimeSpan> _settle = CaOptions.Span(
         "--settle",
-        "How long a file or data set must be unchanged to count as complete; 200ms with --marker",
+        "How long a file or data set must be unchanged to count as complete; 200ms with --marker, and 2m if the "
+        + "agent cannot see its writer",
         TimeSpan.FromSeconds(5));
 
     private readonly Option<bool> _existing = new("--existing")
@@ -89,7 +93,8 @@ internal sealed class TriggerOptions
             throw new FormatException(problem);
         }
 
-        TriggerSettings settings = new(name, default, isFolder ? LimitOptions.FolderConcurrency : 1, 0, default);
+        TriggerSettings settings =
+            new(name, TriggerSettings.Never, isFolder ? LimitOptions.FolderConcurrency : 1, 0, default);
         settings = isFolder
             ? _sets.Apply(parsed, settings) with
             {
@@ -102,11 +107,12 @@ internal sealed class TriggerOptions
                 TakesExisting = parsed.GetValue(_existing),
             }
             : settings with { Cron = cron, TimeZone = parsed.GetValue(_timeZone) ?? "" };
-        if (settings.Marker.Length > 0 && parsed.GetResult(_settle) is not { Implicit: false })
+        if (!isFolder || parsed.GetResult(_settle) is { Implicit: false })
         {
-            settings = settings with { Settle = s_markerSettle };
+            return settings;
         }
 
-        return settings;
+        return settings.Marker.Length > 0
+            ? settings with { Settle = s_markerSettle } : settings with { UnseenSettle = s_unseenSettle };
     }
 }

@@ -27,6 +27,8 @@ internal static class TriggerReports
         ("batchWaitMicros", "batch wait", false,
             one => one.Settings.BatchSize > 1 ? Cell.Of(one.Settings.BatchWait) : None),
         ("settleMicros", "settle", false, one => OfFolder(one, Cell.Of(one.Settings.Settle))),
+        ("unseenSettleMicros", "if writer unseen", false,
+            one => one.Settings.UnseenSettle > TimeSpan.Zero ? Cell.Of(one.Settings.UnseenSettle) : None),
         ("concurrency", "concurrency", false, one => Cell.Of(one.Settings.Concurrency)),
         ("exemptsWaiting", "exempts waiting", false,
             one => one.Settings.ExemptsWaiting ? new Cell(true, "yes") : None),
@@ -45,7 +47,8 @@ internal static class TriggerReports
         ("lastCampaign", "last campaign", true, one => Cell.Id(one.LastCampaign)),
         ("lastMicros", "last start", true, one => Cell.Of(one.Last)),
         ("nextMicros", "next start", true, one => one.Settings.Cron.Length == 0 ? None : Cell.Of(one.Next)),
-        ("expiresMicros", "expires", true, one => Cell.Of(one.Settings.Expires)),
+        ("expiresMicros", "expires", true, one => one.Settings.Expires == TriggerSettings.Never
+            ? Cell.Of(one.Settings.Expires) with { Text = "" } : Cell.Of(one.Settings.Expires)),
         ("why", "reason", true, one => Cell.Reason(one.Why)),
     ];
 

@@ -43,6 +43,9 @@ public sealed record TriggerTerms(string Name, long ExpiresMicros, int Concurren
     /// <summary>How long a file must be unchanged to count as completely written.</summary>
     public long SettleMicros { get; init; }
 
+    /// <summary>The same for a file whose writer the agent cannot see, if that is longer.</summary>
+    public long UnseenSettleMicros { get; init; }
+
     /// <summary>Whether the files that are in the folder already count as new.</summary>
     public bool TakesExisting { get; init; }
 
@@ -71,8 +74,8 @@ public sealed record TriggerTerms(string Name, long ExpiresMicros, int Concurren
             ? $"'{Printable.Of(Name, 60)}' is not a valid trigger name: use 1 to {MaxName} of a-z, 0-9, '-' and '_'"
         : Concurrency is < 1 or > MaxCount ? $"the concurrency is {Concurrency}: use 1 to {MaxCount}"
         : RateCount < 1 || RateMicros < 1 ? "the rate is not positive: write it as in 60/h"
-        : ((long[])[ExpiresMicros, RateMicros, BatchWaitMicros, SettleMicros]).Any(time => time is < 0 or > MaxMicros)
-            ? "a time is negative or too large"
+        : ((long[])[ExpiresMicros, RateMicros, BatchWaitMicros, SettleMicros, UnseenSettleMicros])
+            .Any(time => time is < 0 or > MaxMicros) ? "a time is negative or too large"
         : Math.Max(Pattern.Length, Math.Max(Cron.Length, TimeZone.Length)) > MaxText
             ? $"the pattern, schedule and time zone may have {MaxText} characters each"
         : Folder is { } folder ? Validate(folder)

@@ -25,6 +25,9 @@ public sealed class TriggerQueries
     /// <summary>The trigger of this name, or null.</summary>
     public TriggerRecord? Find(string name) => _state.Triggers.Find(name);
 
+    /// <summary>The campaign that a later version of a campaign's file has started; null if there is none.</summary>
+    public CampaignId? SuccessorOf(CampaignId campaign) => _state.Triggers.Superseded.LaterThan(campaign);
+
     /// <summary>How many of a trigger's campaigns count against its concurrency limit.</summary>
     public int Running(TriggerRecord trigger) => _state.Triggers.Counted(trigger).Count();
 

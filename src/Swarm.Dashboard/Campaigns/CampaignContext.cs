@@ -17,6 +17,8 @@ public sealed record CampaignContext(
 
     public bool IsPinned(string id) => Latest.Any(one => one.Id == id && one.IsPinned);
 
+    public string? SuccessorOf(string id) => Latest.FirstOrDefault(one => one.Id == id)?.SupersededBy;
+
     /// <summary>The ids of the campaigns that resume one, newest first.</summary>
     public IReadOnlyList<string> Resuming(string id) =>
         [.. Latest.Where(one => one.ResumedFrom == id).Select(one => one.Id)];

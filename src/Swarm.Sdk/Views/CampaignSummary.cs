@@ -35,6 +35,9 @@ public sealed record CampaignSummary(
     /// <summary>Whether it is protected from deletion.</summary>
     public bool IsPinned { get; init; }
 
+    /// <summary>For a trigger's campaign: the one that a later version of its file has started, or empty.</summary>
+    public string SupersededBy { get; init; } = "";
+
     /// <summary>The state of the program that adds its steps. A list omits it once the campaign has ended.</summary>
     public ProgramState Program { get; init; }
 

@@ -9,6 +9,9 @@ namespace Swarm.Sdk.Views;
 internal sealed record TriggerSettings(
     string Name, DateTimeOffset Expires, int Concurrency, int RateCount, TimeSpan RatePeriod)
 {
+    /// <summary>The expiry of a trigger that has none: the latest that agents accept.</summary>
+    internal static DateTimeOffset Never { get; } = new(2200, 12, 31, 0, 0, 0, TimeSpan.Zero);
+
     /// <summary>Whether a campaign that only waits for absent hosts is left out of the concurrency.</summary>
     internal bool ExemptsWaiting { get; init; }
 
@@ -36,6 +39,9 @@ internal sealed record TriggerSettings(
     internal TimeSpan BatchWait { get; init; }
 
     internal TimeSpan Settle { get; init; }
+
+    /// <summary>The same for a file whose writer the agent cannot see, if that is longer.</summary>
+    internal TimeSpan UnseenSettle { get; init; }
 
     internal bool TakesExisting { get; init; }
 

@@ -16,6 +16,7 @@ internal static class CampaignMapper
         ResumedFrom = wire.ResumedFrom,
         Remote = wire.Remote,
         IsPinned = wire.Pinned,
+        SupersededBy = wire.SupersededBy,
         Program = (Model.ProgramState)wire.Program,
     };
 

@@ -34,7 +34,7 @@ internal sealed class TriggerChecker
             LogEntry.TriggerRequested requested when isApplied => Change(requested, micros),
             LogEntry.CampaignSubmitted { Firing: not null } fired =>
                 Fire(fired, entry.Author, isApplied, queries)
-                ?? (isApplied ? CheckFiles(fired.Firing, queries) : null),
+                ?? (isApplied ? CheckFiles(fired.Firing, queries) ?? CheckSuccessors(fired.Firing, queries) : null),
             _ => null,
         };
         if (isApplied && ((entry.Event as LogEntry.TriggerAdded)?.Trigger
@@ -74,6 +74,29 @@ internal sealed class TriggerChecker
             TriggerTemplate.Instantiate(CampaignGraph.Create(firing.Campaign, "t", [reader], []), firing);
         return graph.Activities[0].Inputs.Select(input => input.Ref.Digest)
             .SequenceEqual(firing.Files.Select(file => file.Version)) ? null : $"{graph.Id} may read other versions";
+    }
+
+    // A campaign is superseded by the first later one that has another version of one of its files.
+    private string? CheckSuccessors(TriggerFiring firing, CoreQueries queries)
+    {
+        History trigger = _triggers[firing.Trigger.Terms.Name];
+        if (queries.Protocol >= 25 && firing.HasVersions)
+        {
+            trigger.Versioned.Add(firing);
+        }
+
+        foreach ((TriggerFiring earlier, _) in trigger.Firings)
+        {
+            TriggerFiring? next = trigger.Versioned.SkipWhile(one => one.Number != earlier.Number).FirstOrDefault(
+                later => later.Files.Any(
+                    file => earlier.Files.Any(old => old.Path == file.Path && old.Version != file.Version)));
+            if (queries.Triggers.SuccessorOf(earlier.Campaign) != next?.Campaign)
+            {
+                return $"campaign {earlier.Campaign} is not superseded by {next?.Campaign.Text ?? "none"}";
+            }
+        }
+
+        return null;
     }
 
     private string? Update(LogEntry.TriggerUpdated updated, bool isApplied, long micros)
@@ -130,7 +153,7 @@ internal sealed class TriggerChecker
         (TriggerFiring firing, TriggerTerms terms) = (fired.Firing!, trigger.Current.Terms);
         TriggerFiring[] earlier = [.. trigger.Firings.Select(one => one.Firing)];
         return earlier.SelectMany(one => one.Files)
-                .IntersectBy(firing.Files.Select(file => file.Path), file => file.Path).Any()
+                .IntersectBy(firing.Files.Select(file => file.ChangedNanos), file => file.ChangedNanos).Any()
                 ? "one of its files has fired"
             : fired.Body != trigger.Current.Digest ? "its template was replaced"
             : terms.Sets is not null && firing.Files[0].Version is null ? "its data set has no version"
@@ -161,6 +184,8 @@ internal sealed class TriggerChecker
     private sealed record History(LogEntry.TriggerAdded Added)
     {
         internal List<(TriggerFiring Firing, long Micros)> Firings { get; } = [];
+
+        internal List<TriggerFiring> Versioned { get; } = [];
 
         internal TriggerAction LastAction { get; set; } = TriggerAction.Resume;
 

@@ -121,16 +121,17 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
 
     private LogEntry.CampaignSubmitted Fire(TriggerRecord trigger, long brokerMicros)
     {
-        Digest? version = rng.Below(4) == 0 ? null : Digest.Of([3]);
+        Digest? version = rng.Below(4) == 0 ? null : Digest.Of([(byte)(trigger.Fired / 3)]);
         ulong marker = version is not null && trigger.Terms.Sets is not null ? 2UL : 0;
 
-        // The folder has an endless supply of files, whose change times count up from the cursor.
+        // The folder's four files are written again and again. Their change times count up from the cursor.
         TriggerFiring firing = new(trigger.Definition, trigger.AddedMicros, trigger.Fired + 1, (uint)rng.Next())
         {
             Files =
             [
                 .. Enumerable.Range(1, trigger.Terms.BatchSize).Select(i => trigger.Cursor.ChangedNanos + i)
-                    .Select(nanos => new TriggerFile($"f{nanos}", nanos, 0) { Version = version, MarkerMark = marker }),
+                    .Select(nanos => new TriggerFile($"f{nanos % 4}", nanos, 0) { Version = version })
+                    .Select(file => file with { MarkerMark = marker }),
             ],
             DueMicros = trigger.Terms.Folder is null
                 ? ((brokerMicros / ScheduleMicros) + (rng.Below(10) == 0 ? 1 : 0)) * ScheduleMicros : 0,

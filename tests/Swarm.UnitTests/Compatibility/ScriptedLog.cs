@@ -264,6 +264,13 @@ internal sealed class ScriptedLog
         Append("a", new LogEntry.TriggerUpdated(updated, s_ann) { Requester = Ann });
         TriggerFile folder = new("run-1", (Now * 1000) + 5, 910) { Version = DigestOf(31), MarkerMark = 911 };
         Append("a", Triggers.TriggerSamples.Fire(_log.State.Triggers.Find("runs")!, folder));
+        if (_log.State.Views.Protocol >= ProtocolVersion.UnseenWriters)
+        {
+            AddTrigger(runs with { Name = "remote", UnseenSettleMicros = 77 }, Triggers.TriggerSamples.Reader);
+            TriggerFile whole = folder with { Version = DigestOf(32) };
+            Append("a", Triggers.TriggerSamples.Fire(_log.State.Triggers.Find("runs")!, whole));
+        }
+
         TakeSnapshot();
     }
 

@@ -24,6 +24,7 @@ public sealed class FolderWatcherTests : IDisposable
     private TriggerRecord _trigger = null!;
     private FolderWatcher _watcher = null!;
     private Func<FileRights>? _rights;
+    private string _fileSystem = "ext4";
 
     private string Folder => Path.Combine(_root, "in");
 
@@ -56,6 +57,42 @@ public sealed class FolderWatcherTests : IDisposable
     }
 
     [Fact]
+    public void A_file_that_inotify_has_seen_written_waits_for_its_close()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a");
+        Report("a", Inotify.Kinds.Created, Inotify.Kinds.Opened, Inotify.Kinds.Written);
+        Assert.Empty(Look(0));
+        Assert.Empty(Look(3600));
+
+        Report("a", Inotify.Kinds.ClosedByWriter);
+
+        Assert.Equal(["a"], Fire());
+    }
+
+    [Fact]
+    public void A_file_that_another_host_may_be_writing_has_to_settle_for_longer()
+    {
+        _fileSystem = "nfs4";
+        Begin(TriggerSamples.Folder with { UnseenSettleMicros = 120_000_000 });
+        Write("remote", "local");
+        Report("local", Inotify.Kinds.ClosedByWriter);
+
+        Assert.Equal(["local"], Fire());
+        Assert.Empty(Look(110));
+        Assert.Equal(["remote"], Fire());
+    }
+
+    [Fact]
+    public void An_own_file_on_a_local_disk_does_not_because_its_writers_are_in_proc()
+    {
+        Begin(TriggerSamples.Folder with { UnseenSettleMicros = 120_000_000 });
+        Write("a");
+
+        Assert.Equal(["a"], Fire());
+    }
+
+    [Fact]
     public void An_announced_file_is_listed_before_the_pause_ends_and_still_has_to_settle()
     {
         Begin(TriggerSamples.Folder);
@@ -76,7 +113,7 @@ public sealed class FolderWatcherTests : IDisposable
     {
         Begin(TriggerSamples.Folder);
         Write("sub/old");
-        using FolderSignal signal = new(TimeProvider.System);
+        using FolderSignal signal = new(_watcher.Events, TimeProvider.System);
         Assert.Empty(signal.Take(Path.Combine(_root, "missing"), isRecursive: true));
         Assert.Empty(signal.Take(Folder, isRecursive: true));
 
@@ -413,7 +450,13 @@ public sealed class FolderWatcherTests : IDisposable
     }
 
     private void Restart() => _watcher = new FolderWatcher(
-        Journal, _ => Folder, Owners, new FileDigestCache(), _time, (path, _) => _skipped.Add(path));
+        Journal, _ => Folder, Owners, new FileDigestCache(), _time, (path, _) => _skipped.Add(path))
+    {
+        FileSystemOf = _ => new(_fileSystem),
+    };
+
+    private void Report(string path, params Inotify.Kinds[] kinds) =>
+        Array.ForEach(kinds, kind => _watcher.Events.Add(path, new(1, kind, 0, path)));
 
     private void Publish(string campaign, params string[] paths)
     {

@@ -30,6 +30,7 @@ internal static class SummaryMapper
         Owner = campaign.Owner,
         Reused = campaign.Reused,
         ResumedFrom = campaign.ResumeFrom.Text,
+        SupersededBy = queries.Triggers.SuccessorOf(campaign.Id)?.Text ?? "",
         Pinned = queries.Retention.IsPinned(campaign.Id),
         Program = (V1.ProgramState)campaign.Program.StateAt(
             now is { } at ? queries.EstimateBrokerMicros(at) : queries.BrokerMicros),

@@ -20,7 +20,7 @@ internal sealed partial class TriggerTable
         from.Each(() => _removed.Add(from.Digest(), from.Int64()));
     }
 
-    /// <summary>Saves what protocols 17 and 24 add to each trigger.</summary>
+    /// <summary>Saves what protocols 17, 24 and 25 add.</summary>
     internal void SaveAdditions(SnapshotWriter to, int protocol)
     {
         foreach (TriggerRecord trigger in All)
@@ -32,6 +32,16 @@ internal sealed partial class TriggerTable
             {
                 to.Add(trigger.Terms.ExemptsWaiting);
             }
+
+            if (protocol >= ProtocolVersion.UnseenWriters)
+            {
+                to.Add(trigger.Terms.UnseenSettleMicros);
+            }
+        }
+
+        if (protocol >= ProtocolVersion.UnseenWriters)
+        {
+            Superseded.Save(to);
         }
     }
 
@@ -42,9 +52,16 @@ internal sealed partial class TriggerTable
             DataSetTerms? sets = from.Optional(() => new DataSetTerms(from.Text(), from.Text(), from.Int64()));
             (Digest, long) origin = (from.Digest(), from.Int64());
             bool exempts = protocol >= ProtocolVersion.ExemptWaits && from.Flag();
-            TriggerTerms terms = trigger.Terms with { Sets = sets, ExemptsWaiting = exempts };
+            long unseen = protocol >= ProtocolVersion.UnseenWriters ? from.Int64() : 0;
+            TriggerTerms terms =
+                trigger.Terms with { Sets = sets, ExemptsWaiting = exempts, UnseenSettleMicros = unseen };
             _triggers[terms.Name] =
                 trigger with { Definition = trigger.Definition with { Terms = terms }, Origin = origin };
+        }
+
+        if (protocol >= ProtocolVersion.UnseenWriters)
+        {
+            Superseded.Load(from);
         }
     }
 

@@ -28,6 +28,8 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
     /// <summary>All triggers, in order of their names.</summary>
     internal IEnumerable<TriggerRecord> All => _triggers.Values;
 
+    internal SupersededCampaigns Superseded { get; } = new();
+
     internal TriggerRecord? Find(string name) => _triggers.GetValueOrDefault(name);
 
     /// <summary>A trigger's campaigns that count against its concurrency limit.</summary>
@@ -133,6 +135,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
         if (problem is null && requested.Action == TriggerAction.Remove)
         {
             _triggers.Remove(requested.Name);
+            Superseded.Forget(requested.Name);
             _removed[trigger.Origin.Digest] = brokerMicros;
         }
         else if (problem is null)
@@ -191,6 +194,10 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
                 LastMarks = [.. firing.Files.SelectMany(file => file.GetMarks())],
                 Period = (start, count + 1),
             };
+            if (ledger.Protocol >= ProtocolVersion.UnseenWriters)
+            {
+                Superseded.Add(firing);
+            }
         }
     }
 
@@ -211,9 +218,16 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
     private IEnumerable<CampaignId> Unfinished(TriggerRecord trigger) =>
         trigger.Campaigns.Where(id => ledger.Find(id) is { IsFinal: false });
 
-    // Older agents skip the exemption, and their snapshots lack it.
-    private TriggerDefinition AsKnown(TriggerDefinition definition) => ledger.Protocol >= ProtocolVersion.ExemptWaits
-        ? definition : definition with { Terms = definition.Terms with { ExemptsWaiting = false } };
+    // Older agents skip these terms, and their snapshots lack them.
+    private TriggerDefinition AsKnown(TriggerDefinition definition) => definition with
+    {
+        Terms = definition.Terms with
+        {
+            ExemptsWaiting = ledger.Protocol >= ProtocolVersion.ExemptWaits && definition.Terms.ExemptsWaiting,
+            UnseenSettleMicros =
+                ledger.Protocol >= ProtocolVersion.UnseenWriters ? definition.Terms.UnseenSettleMicros : 0,
+        },
+    };
 
     private static TriggerFile Later(TriggerFile cursor, TriggerFile file) =>
         file.IsAfter(cursor) ? new TriggerFile(file.Path, file.ChangedNanos, file.Mark) : cursor;
@@ -254,6 +268,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
         foreach (TriggerRecord old in All.Where(one => brokerMicros - one.Terms.ExpiresMicros > ExpiredMicros).ToList())
         {
             _triggers.Remove(old.Terms.Name);
+            Superseded.Forget(old.Terms.Name);
         }
 
         foreach ((Digest digest, _) in _removed.Where(one => brokerMicros - one.Value > RemovedMicros).ToList())
