@@ -133,6 +133,10 @@ public sealed class ActivityContext
     /// <summary>How long its programs have been suspended, which does not count against its time limit.</summary>
     internal Func<TimeSpan> GetSuspended { get; init; } = () => TimeSpan.Zero;
 
+    /// <summary>Makes a key with a self-signed certificate, for mutual TLS between the attempt's processes.</summary>
+    internal Func<string> CreateKeyPem { get; init; } =
+        () => throw new SwarmException(ErrorCode.CannotStart, "only an agent can make the key of an attempt");
+
     /// <summary>Is told of each map element that is in the journal.</summary>
     internal Action<int>? OnElementRecorded { get; init; }
 

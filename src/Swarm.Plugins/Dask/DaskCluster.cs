@@ -8,11 +8,12 @@ namespace Swarm.Plugins.Dask;
 
 /// <summary>
 /// A Dask scheduler and its workers on this machine, for one attempt. They are processes of the attempt and always end
-/// with it.
+/// with it. They accept only the holders of the attempt's key, and serve no HTTP.
 /// </summary>
 internal sealed class DaskCluster : IAsyncDisposable
 {
     private const string Loopback = "127.0.0.1";
+    private const string Preload = "swarm_dask.py";
     private const int MilliCoresPerCore = 1000;
 
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(60);
@@ -22,6 +23,7 @@ internal sealed class DaskCluster : IAsyncDisposable
     private readonly PythonEnvironment _python;
     private readonly CancellationTokenSource _stop;
     private readonly string _folder;
+    private readonly ProgressFile? _progress;
     private readonly Task<ProcessResult> _scheduler;
     private Task<ProcessResult>? _workers;
 
@@ -29,21 +31,46 @@ internal sealed class DaskCluster : IAsyncDisposable
     {
         _context = context;
         _python = python;
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _folder = Path.Combine(context.WorkingDirectory, ".dask");
-        Directory.CreateDirectory(_folder);
-        _scheduler = RunAsync(
-            "scheduler", "--host", Loopback, "--port", "0", "--dashboard-address", $"{Loopback}:0",
-            "--scheduler-file", SchedulerFile);
+        if (!context.HasKept(_folder))
+        {
+            // An earlier attempt in the same working directory may have left the folder, or a link of this name.
+            if (Directory.Exists(_folder))
+            {
+                Directory.Delete(_folder, recursive: true);
+            }
+
+            Directory.CreateDirectory(_folder);
+            DaskKey.Write(KeyFile, context.CreateKeyPem());
+            File.WriteAllText(Path.Combine(_folder, Preload), EmbeddedScript.Read(Preload));
+            _progress = new ProgressFile(_folder);
+        }
+
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _scheduler = RunAsync("scheduler", "--port", "0");
     }
 
     /// <summary>The scheduler's address.</summary>
     internal string Address { get; private set; } = "";
 
-    /// <summary>The URL of the scheduler's counters; null if it has no dashboard or is unreachable.</summary>
-    internal Uri? Counters { get; private set; }
-
     private string SchedulerFile => Path.Combine(_folder, "scheduler.json");
+
+    private string KeyFile => Path.Combine(_folder, "key.pem");
+
+    /// <summary>The scheduler's task counts; null until a task has been submitted.</summary>
+    internal ActivityProgress? ReadProgress() => _progress?.Read();
+
+    /// <summary>Gives a process the variables with which the cluster accepts it.</summary>
+    internal ProcessSpec WithKey(ProcessSpec process)
+    {
+        Dictionary<string, string> variables = new(process.Environment);
+        foreach ((string name, string value) in DaskKey.VariablesFor(KeyFile))
+        {
+            variables[name] = value;
+        }
+
+        return process with { Environment = variables };
+    }
 
     /// <summary>Starts a cluster with one worker per requested core.</summary>
     /// <exception cref="SwarmException">It did not start; the message includes its output.</exception>
@@ -85,6 +112,7 @@ internal sealed class DaskCluster : IAsyncDisposable
         Task all = Task.WhenAll(_workers ?? _scheduler, _scheduler);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
+        _progress?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -94,14 +122,34 @@ internal sealed class DaskCluster : IAsyncDisposable
         long memory = _context.Spec.Resources.MemoryBytes / count;
         return
         [
-            "worker", "--scheduler-file", SchedulerFile, "--nworkers", count.ToString(CultureInfo.InvariantCulture),
-            "--nthreads", "1", "--host", Loopback, "--no-dashboard", "--local-directory", _folder,
+            "worker", "--nworkers", count.ToString(CultureInfo.InvariantCulture), "--nthreads", "1",
             "--memory-limit", memory.ToString(CultureInfo.InvariantCulture),
+
+            // A nanny copies its preload script to the local directory, which must therefore be another.
+            "--preload-nanny", Path.Combine(_folder, Preload), "--local-directory", Path.Combine(_folder, "workers"),
         ];
     }
 
-    private Task<ProcessResult> RunAsync(params string[] arguments) => _context.Processes.RunAsync(
-        _python.Run(["-m", "dask", .. arguments]) with { OutputPath = null, ErrorPath = null }, _stop.Token).AsTask();
+    private Task<ProcessResult> RunAsync(params string[] arguments)
+    {
+        ProcessSpec server = WithKey(_python.Run(
+        [
+            "-m", "dask", .. arguments, "--protocol", "tls", "--host", Loopback, "--scheduler-file", SchedulerFile,
+            "--no-dashboard", "--dashboard-address", $"{Loopback}:0", "--preload", Path.Combine(_folder, Preload),
+        ]));
+        server = server with
+        {
+            // The HTTP servers listen for a moment before the preload script closes them.
+            Environment = new Dictionary<string, string>(server.Environment)
+            {
+                ["DASK_DISTRIBUTED__SCHEDULER__HTTP__ROUTES"] = "[]",
+                ["DASK_DISTRIBUTED__WORKER__HTTP__ROUTES"] = "[]",
+            },
+            OutputPath = null,
+            ErrorPath = null,
+        };
+        return _context.Processes.RunAsync(server, _stop.Token).AsTask();
+    }
 
     // The scheduler writes its file once it is listening.
     private async ValueTask WaitForSchedulerAsync(CancellationToken cancellationToken)
@@ -132,9 +180,6 @@ internal sealed class DaskCluster : IAsyncDisposable
         {
             using JsonDocument file = JsonDocument.Parse(File.ReadAllBytes(SchedulerFile));
             Address = file.RootElement.GetProperty("address").GetString()!;
-            Counters = _context.HasNetwork && file.RootElement.TryGetProperty("services", out JsonElement services)
-                && services.TryGetProperty("dashboard", out JsonElement port)
-                ? DaskCounters.At(Loopback, port.GetInt32()) : null;
             return true;
         }
         catch (Exception early) when (early is IOException or JsonException)

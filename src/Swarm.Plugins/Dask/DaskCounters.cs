@@ -4,7 +4,7 @@ using Swarm.Plugins.Python;
 
 namespace Swarm.Plugins.Dask;
 
-/// <summary>Reads a Dask scheduler's counts of total and finished tasks.</summary>
+/// <summary>Reads the counts of total and finished tasks from a Dask scheduler that Swarm did not start.</summary>
 internal sealed class DaskCounters(Uri? address) : IDisposable
 {
     private static readonly TimeSpan s_findLimit = TimeSpan.FromSeconds(30);

@@ -148,8 +148,9 @@ internal sealed class DaskPlugin : IActivityPlugin
             Environment = new Dictionary<string, string>(run.Environment) { [AddressVariable] = address },
             TimeLimit = context.Spec.TimeLimit,
         };
+        run = cluster?.WithKey(run) ?? run;
         using DaskCounters counters = new(cluster is null && journal is null
-            ? await DaskCounters.FindAsync(context.Processes, python, address, cancellationToken) : cluster?.Counters);
+            ? await DaskCounters.FindAsync(context.Processes, python, address, cancellationToken) : null);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ProcessResult> work = context.Processes.RunAsync(run, stop.Token).AsTask();
         Task<PluginOutcome>? failure = cluster?.WhenFailedAsync();
@@ -159,7 +160,8 @@ internal sealed class DaskPlugin : IActivityPlugin
             await Task.WhenAny(work, failure ?? (Task)work, Task.Delay(s_pollInterval, context.Time, rest.Token));
             await rest.CancelAsync();
             journal?.Read();
-            if ((journal?.Progress ?? await counters.ReadAsync(cancellationToken)) is { } progress)
+            if ((journal?.Progress ?? cluster?.ReadProgress() ?? await counters.ReadAsync(cancellationToken))
+                is { } progress)
             {
                 context.Progress.Report(progress);
             }

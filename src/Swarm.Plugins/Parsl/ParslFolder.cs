@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Swarm.Model;
 using Swarm.Plugins.Python;
@@ -11,11 +10,8 @@ namespace Swarm.Plugins.Parsl;
 internal sealed class ParslFolder : IDisposable
 {
     private const string Module = "swarm_parsl.py";
-    private const int MaxProgressBytes = 64;
 
-    // Opened before the script starts, so that a link in its place cannot lead the agent out of a sandbox.
-    // An adopted script therefore shows no progress.
-    private readonly FileStream? _progress;
+    private readonly ProgressFile? _progress;
 
     internal ParslFolder(ActivityContext context)
     {
@@ -29,25 +25,14 @@ internal sealed class ParslFolder : IDisposable
         Directory.CreateDirectory(FullName);
         File.WriteAllText(Path.Combine(FullName, Module), EmbeddedScript.Read(Module));
         File.WriteAllText(Path.Combine(FullName, "swarm_driver.py"), EmbeddedScript.Read("driver.py"));
-        _progress = new FileStream(
-            Path.Combine(FullName, "progress"), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite, 0);
+        _progress = new ProgressFile(FullName);
     }
 
     /// <summary>Its absolute path.</summary>
     internal string FullName { get; }
 
     /// <summary>The script's task counts; null until it has submitted a task.</summary>
-    internal ActivityProgress? ReadProgress()
-    {
-        Span<byte> bytes = stackalloc byte[MaxProgressBytes];
-        int count = _progress is null ? 0 : RandomAccess.Read(_progress.SafeFileHandle, bytes, 0);
-        string text = Encoding.ASCII.GetString(bytes[..count]);
-        return text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [string first, string second]
-            && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long done)
-            && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long tasks)
-            && tasks > 0 && done <= tasks
-                ? new ActivityProgress($"{done} of {tasks} tasks", (double)done / tasks) : null;
-    }
+    internal ActivityProgress? ReadProgress() => _progress?.Read();
 
     /// <summary>Deletes it, so that no output pattern matches its files.</summary>
     internal void Delete()

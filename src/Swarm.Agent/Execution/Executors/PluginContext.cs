@@ -2,6 +2,7 @@ using System.Text;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Programs;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Plugins;
@@ -52,6 +53,7 @@ internal static class PluginContext
             Elapsed = attempt.Elapsed,
             GetSuspended = () => programs.Suspended,
             OnElementRecorded = keys.OnElementRecorded,
+            CreateKeyPem = AttemptKey.CreatePem,
             HasNetwork = !programs.IsSandboxed,
             Time = attempt.Services.Time,
             Progress = progress,
