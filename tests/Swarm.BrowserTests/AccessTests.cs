@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Xunit;
@@ -15,6 +16,8 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
 
     private Uri Url => fixture.Dashboard.Url;
 
+    private string Root => Url.AbsolutePath.TrimEnd('/');
+
     public void Dispose() => _http.Dispose();
 
     [RequiresTool("nats-server", "chromium")]
@@ -27,9 +30,9 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         }
 
         HttpResponseMessage exchange = await GetAsync($"//swarm{Url.Query}&q=a");
-        Assert.Equal("/swarm?q=a", exchange.Headers.Location?.OriginalString);
+        Assert.Equal($"{Root}/swarm?q=a", exchange.Headers.Location?.OriginalString);
         Assert.Matches(
-            $"^swarm-dashboard-{Url.Port}=[0-9a-f]{{64}}; path=/; samesite=strict; httponly$",
+            $"^swarm-dashboard=[0-9a-f]{{64}}; path={Root}; samesite=strict; httponly$",
             Assert.Single(exchange.Headers.GetValues("Set-Cookie")));
 
         HttpResponseMessage page = await GetAsync("/swarm");
@@ -37,6 +40,35 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         string policy = Assert.Single(page.Headers.GetValues("Content-Security-Policy"));
         Assert.StartsWith("default-src 'none';", policy);
         Assert.DoesNotContain("unsafe", policy);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task A_server_on_another_port_gets_no_cookie_and_cannot_learn_its_path()
+    {
+        await using Tab tab = await Tab.OpenAsync(fixture.Browser, Url);
+        await tab.Expect("h1").ToHaveTextAsync("Campaigns");
+        using TcpListener other = new(IPAddress.Loopback, 0);
+        other.Start();
+
+        Task visit = tab.Page.EvaluateAsync($"location.href = 'http://{other.LocalEndpoint}/'");
+        using TcpClient browser = await other.AcceptTcpClientAsync().WaitAsync(DashboardProcess.Limit);
+        using StreamReader request = new(browser.GetStream());
+        List<string> lines = [];
+        while (await request.ReadLineAsync().WaitAsync(DashboardProcess.Limit) is { Length: > 0 } line)
+        {
+            lines.Add(line);
+        }
+
+        await browser.GetStream().WriteAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray());
+        await visit;
+        Assert.Equal("GET / HTTP/1.1", lines[0]);
+        Assert.DoesNotContain(lines, line => line.Contains("swarm-dashboard") || line.Contains(Root));
+        foreach (string path in new[] { "/", "/swarm", "/assets/dashboard.js" })
+        {
+            HttpResponseMessage refusal = await _http.GetAsync(new Uri(Url, path));
+            Assert.Equal(HttpStatusCode.Unauthorized, refusal.StatusCode);
+            Assert.DoesNotContain(Root, $"{refusal}{await refusal.Content.ReadAsStringAsync()}");
+        }
     }
 
     [RequiresTool("nats-server", "chromium")]
@@ -54,7 +86,7 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         ];
         foreach ((HttpMethod method, string path, string header, string value) in refused)
         {
-            using HttpRequestMessage request = new(method, new Uri(Url, path)) { Headers = { { header, value } } };
+            using HttpRequestMessage request = new(method, At(path)) { Headers = { { header, value } } };
             Assert.Equal(HttpStatusCode.Forbidden, (await _http.SendAsync(request)).StatusCode);
         }
 
@@ -102,7 +134,7 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         }
 
         Assert.Equal(
-            $"{campaign}/data", (await GetAsync($"{campaign[..^1]}/data")).Headers.Location?.OriginalString);
+            $"{Root}{campaign}/data", (await GetAsync($"{campaign[..^1]}/data")).Headers.Location?.OriginalString);
     }
 
     [RequiresTool("nats-server", "chromium")]
@@ -139,5 +171,7 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
     private static string DigestOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private Task<HttpResponseMessage> GetAsync(string path) => _http.GetAsync(new Uri($"http://{Url.Authority}{path}"));
+    private Task<HttpResponseMessage> GetAsync(string path) => _http.GetAsync(At(path));
+
+    private Uri At(string path) => new($"http://{Url.Authority}{Root}{path}");
 }

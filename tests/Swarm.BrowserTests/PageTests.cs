@@ -272,5 +272,5 @@ public sealed class PageTests(DashboardFixture fixture)
     }
 
     private async Task<Tab> OpenAsync(string path = "/") =>
-        await Tab.OpenAsync(fixture.Browser, new Uri(fixture.Dashboard.Url, path + fixture.Dashboard.Url.Query));
+        await Tab.OpenAsync(fixture.Browser, fixture.Dashboard.Url, path);
 }

@@ -59,7 +59,8 @@ public sealed class PortalTests(DashboardFixture fixture)
     {
         // A user of the portal needs the token too.
         string home = url.AbsolutePath;
-        await tab.GoAsync(home);
+        string page = url.GetLeftPart(UriPartial.Path);
+        await tab.GoAsync(page);
         await tab.Expect("h1").ToHaveTextAsync("Open the URL with the token");
 
         // Chromium shows Jupyter's JSON after the login with styles that Jupyter's own policy forbids.
@@ -69,7 +70,7 @@ public sealed class PortalTests(DashboardFixture fixture)
         await tab.WaitForPageAsync(home);
         await tab.Expect("body").ToHaveCSSAsync("background-color", "rgb(245, 246, 249)");
         Assert.DoesNotContain(
-            await tab.Page.Context.CookiesAsync([new Uri(url, "../1/").AbsoluteUri]),
+            await tab.Page.Context.CookiesAsync([new Uri(url, "../../1/").AbsoluteUri]),
             cookie => cookie.Name.StartsWith("swarm", StringComparison.Ordinal));
 
         string campaign = $"campaigns/{fixture.Campaign}";
@@ -80,7 +81,7 @@ public sealed class PortalTests(DashboardFixture fixture)
             $"{campaign}/activities/draw",
         })
         {
-            await tab.GoAsync(home + path);
+            await tab.GoAsync(page + path);
             await tab.Expect("#problem").ToHaveCountAsync(path == "nothing" ? 1 : 0);
             Assert.Empty(await tab.Page.EvaluateAsync<string[]>(ForeignLinks, home));
         }
@@ -93,10 +94,10 @@ public sealed class PortalTests(DashboardFixture fixture)
 
         // A live update, a redirect from a name, and a form with its redirect.
         string name = $"portal-{Guid.NewGuid():N}";
-        await tab.GoAsync(home);
+        await tab.GoAsync(page);
         string id = await fixture.Swarm.DispatchAsync("solo", name, "--bash", "work", fixture.Swarm.WaitFor("never"));
         await tab.Expect($"#campaign-{id}").ToContainTextAsync("Running");
-        await tab.GoAsync($"{home}campaigns/{name}");
+        await tab.GoAsync($"{page}campaigns/{name}");
         await tab.WaitForPageAsync($"{home}campaigns/{id}");
         await tab.Page.ClickAsync("#cancel summary");
         await tab.Page.ClickAsync("#cancel button");

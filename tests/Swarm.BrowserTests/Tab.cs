@@ -37,15 +37,16 @@ internal sealed class Tab : IAsyncDisposable
 
     internal IEnumerable<string> Faults => _faults;
 
-    internal static async Task<Tab> OpenAsync(IBrowser browser, Uri url)
+    internal static async Task<Tab> OpenAsync(IBrowser browser, Uri url, string? path = null)
     {
         Assertions.SetDefaultExpectTimeout((float)DashboardProcess.Limit.TotalMilliseconds);
         Tab tab = new(await browser.NewPageAsync(), url);
-        await tab.Page.GotoAsync(url.AbsoluteUri);
+        await tab.GoAsync(path is null ? url.AbsoluteUri : path + url.Query);
         return tab;
     }
 
-    internal Task GoAsync(string path) => Page.GotoAsync(new Uri(_origin, path).AbsoluteUri);
+    /// <summary>Opens a URL, or a path below the one that the tab was opened with.</summary>
+    internal Task GoAsync(string path) => Page.GotoAsync(new Uri(_origin, path.TrimStart('/')).AbsoluteUri);
 
     internal ILocatorAssertions Expect(string selector) => Assertions.Expect(Page.Locator(selector));
 

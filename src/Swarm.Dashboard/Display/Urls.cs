@@ -10,7 +10,7 @@ public static class Urls
 
     public static string Agents => $"{Prefix}/swarm";
 
-    /// <summary>The path under which a proxy shows the dashboard, for the current request; usually empty.</summary>
+    /// <summary>The dashboard's random path, after that of a proxy, for the current request.</summary>
     internal static string Prefix
     {
         get => s_prefix.Value ?? "";

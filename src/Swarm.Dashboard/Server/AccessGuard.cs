@@ -8,17 +8,23 @@ namespace Swarm.Dashboard.Server;
 
 /// <summary>
 /// Admits only the user who started the dashboard. Other users of the host lack the token, and other web sites in the
-/// user's browser fail the checks of Host and Origin.
+/// user's browser fail the checks of Host and Origin. Browsers send a cookie to every port of its host, so the pages
+/// are below a random path, which is the cookie's path and which another server does not know.
 /// </summary>
 /// <param name="publicUrl">Null without a proxy. No forwarded header is trusted in its place.</param>
 internal sealed class AccessGuard(PublicUrl? publicUrl)
 {
     private const string TokenParameter = "token";
+    private const string Cookie = "swarm-dashboard";
     private const string TokenHeader = "Swarm-Token";
+    private const string UseTheUrl =
+        "Use the URL that 'swarm dashboard' printed when it started. Each start makes a new one.";
     private const string Policy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; "
         + "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
     private readonly string _session = RandomNumberGenerator.GetHexString(64, lowercase: true);
+
+    private readonly string _root = "/" + RandomNumberGenerator.GetHexString(32, lowercase: true);
 
     private string Token { get; } = RandomNumberGenerator.GetHexString(48, lowercase: true);
 
@@ -27,8 +33,8 @@ internal sealed class AccessGuard(PublicUrl? publicUrl)
     /// a portal logs each query and passes it to its login page, and Jupyter takes <c>?token=</c> for its own.
     /// </summary>
     internal Uri UrlAt(int port) => new(publicUrl?.At(port) is { } portal
-        ? $"{portal.Origin}{portal.Prefix}/#{TokenParameter}={Token}"
-        : $"http://127.0.0.1:{port}/?{TokenParameter}={Token}");
+        ? $"{portal.Origin}{portal.Prefix}{_root}/#{TokenParameter}={Token}"
+        : $"http://127.0.0.1:{port}{_root}/?{TokenParameter}={Token}");
 
     internal Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
@@ -58,30 +64,35 @@ internal sealed class AccessGuard(PublicUrl? publicUrl)
                 + (portal is null ? "" : " Compare --public-url with the browser's address."));
         }
 
-        Urls.Prefix = portal?.Prefix ?? "";
-        request.Path = portal?.Strip(request.Path) ?? request.Path;
+        // The proxy may or may not have removed its own prefix.
+        string path = request.Path.Value ?? "";
+        int start = path.IndexOf(_root, StringComparison.Ordinal);
+        if (start < 0)
+        {
+            // A page would reveal the random path in its links.
+            return Results.Text(UseTheUrl, statusCode: StatusCodes.Status401Unauthorized).ExecuteAsync(http);
+        }
 
-        // Browsers share cookies between the ports of a host.
-        string cookie = $"swarm-dashboard-{(portal is null ? request.Host.Port ?? 80 : http.Connection.LocalPort)}";
+        Urls.Prefix = portal?.Prefix + _root;
+        request.Path = "/" + path[(start + _root.Length)..].TrimStart('/');
+        http.Features.Set(portal);
+
         if (Matches(request.Headers[TokenHeader], Token))
         {
-            SetCookie(http, cookie, portal);
+            SetCookie(http, portal);
             return Results.NoContent().ExecuteAsync(http);
         }
 
         if (isRead && Matches(request.Query[TokenParameter], Token))
         {
-            SetCookie(http, cookie, portal);
+            SetCookie(http, portal);
             return RemoveTokenAsync(http);
         }
 
-        return HasSession(request, cookie) || request.Path.StartsWithSegments("/assets")
+        return HasSession(request) || request.Path.StartsWithSegments("/assets")
             ? next(http)
             : PageResults.ProblemAsync(
-                http,
-                StatusCodes.Status401Unauthorized,
-                "Open the URL with the token",
-                "Use the URL that 'swarm dashboard' printed when it started. Each start makes a new token.");
+                http, StatusCodes.Status401Unauthorized, "Open the URL with the token", UseTheUrl);
     }
 
     private static bool Matches(string? given, string secret) => CryptographicOperations.FixedTimeEquals(
@@ -92,7 +103,6 @@ internal sealed class AccessGuard(PublicUrl? publicUrl)
 
     private static Task RemoveTokenAsync(HttpContext http)
     {
-        // A path that begins with two slashes would name another host.
         string target = Urls.Home + http.Request.Path.ToUriComponent().TrimStart('/')
             + new QueryBuilder(http.Request.Query.Where(parameter => parameter.Key != TokenParameter));
 
@@ -102,19 +112,18 @@ internal sealed class AccessGuard(PublicUrl? publicUrl)
     }
 
     // The cookies of a portal's other applications arrive too, and may be malformed or have the same name.
-    private bool HasSession(HttpRequest request, string cookie) => request.Headers.Cookie
+    private bool HasSession(HttpRequest request) => request.Headers.Cookie
         .SelectMany(header => (header ?? "").Split(';', StringSplitOptions.TrimEntries))
-        .Any(pair => Matches(pair, $"{cookie}={_session}"));
+        .Any(pair => Matches(pair, $"{Cookie}={_session}"));
 
-    // The path keeps the cookie from the portal's other applications, some of which belong to other users.
-    private void SetCookie(HttpContext http, string cookie, PublicUrl? portal) => http.Response.Cookies.Append(
-        cookie,
+    private void SetCookie(HttpContext http, PublicUrl? portal) => http.Response.Cookies.Append(
+        Cookie,
         _session,
         new CookieOptions
         {
             HttpOnly = true,
             SameSite = SameSiteMode.Strict,
             Secure = portal is { IsSecure: true },
-            Path = portal?.Prefix is [_, ..] prefix ? prefix : "/",
+            Path = Urls.Prefix,
         });
 }

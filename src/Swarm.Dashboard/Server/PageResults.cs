@@ -41,7 +41,7 @@ internal static class PageResults
     internal static Task SeeOtherAsync(HttpContext http, string url)
     {
         // Some proxies add the prefix to a Location header, even if it has one, and others never do.
-        if (Urls.Prefix.Length > 0)
+        if (http.Features.Get<PublicUrl>() is { Prefix.Length: > 0 })
         {
             return RefreshAsync(http, url);
         }

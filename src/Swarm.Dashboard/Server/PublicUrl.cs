@@ -7,9 +7,6 @@ public sealed class PublicUrl
 {
     public const string PortPlaceholder = "{port}";
 
-    // Under these prefixes, a path that the proxy has stripped looks like one that it has not.
-    private static readonly string[] s_ownFolders = ["/assets", "/campaigns", "/files", "/previews", "/texts"];
-
     private readonly string _text;
     private readonly Uri _url;
 
@@ -38,11 +35,7 @@ public sealed class PublicUrl
                 + $"https://hub.example.org/user/ada/proxy/{PortPlaceholder}/.");
         }
 
-        PublicUrl parsed = new(text, url);
-        return s_ownFolders.Contains(parsed.Prefix, StringComparer.OrdinalIgnoreCase)
-            ? throw new FormatException(
-                $"The dashboard uses the path {parsed.Prefix} itself. Give the proxy and --public-url another one.")
-            : parsed;
+        return new PublicUrl(text, url);
     }
 
     /// <summary>The URL of a dashboard that listens on a port.</summary>
@@ -54,18 +47,6 @@ public sealed class PublicUrl
     /// </summary>
     internal bool Names(HostString host) => host.Host.Equals(_url.Host, StringComparison.OrdinalIgnoreCase)
         || $"{Prefix}/".Contains($"/{host.Host}/{host.Port}/", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>A request's path within the dashboard, whether or not the proxy has removed the prefix.</summary>
-    internal PathString Strip(PathString path)
-    {
-        if (!path.StartsWithSegments(PathString.FromUriComponent(Prefix), out PathString rest))
-        {
-            return path;
-        }
-
-        // Under the prefix /swarm, that path alone is the page of this name.
-        return rest.HasValue ? rest : Prefix.LastIndexOf('/') > 0 ? new PathString("/") : path;
-    }
 
     private static string WithPort(string text, int port) =>
         text.Replace(PortPlaceholder, $"{port}", StringComparison.Ordinal);

@@ -212,7 +212,7 @@ public sealed class DataRouteTests
         Uri start = new(dashboard.Output[0]);
         using HttpClient browser = new();
         (await browser.GetAsync(start)).EnsureSuccessStatusCode();
-        using HttpResponseMessage page = await browser.GetAsync(new Uri(start, path));
+        using HttpResponseMessage page = await browser.GetAsync(new Uri(start, path.TrimStart('/')));
         return await page.Content.ReadAsStringAsync();
     };
 

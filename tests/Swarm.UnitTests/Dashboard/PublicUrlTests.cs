@@ -15,6 +15,8 @@ public sealed class PublicUrlTests
 
     private readonly AccessGuard _guard = new(PublicUrl.Parse("https://Portal.test:443/node/n1/{port}"));
 
+    private string Root => _guard.UrlAt(8080).AbsolutePath["/node/n1/8080".Length..^1];
+
     private string Token => _guard.UrlAt(8080).Fragment["#token=".Length..];
 
     [Theory]
@@ -24,7 +26,6 @@ public sealed class PublicUrlTests
     [InlineData("--public-url https://ada:word@hub.test/{port}/", "only a host and a path")]
     [InlineData("--public-url https://hub.test//proxy/{port}/", "only a host and a path")]
     [InlineData("--public-url https://hub.test/{host}/{port}/", "only a host and a path")]
-    [InlineData("--public-url https://hub.test/files/ --port 8080", "uses the path /files itself")]
     [InlineData("--public-url https://hub.test/proxy/8080/", "or add --port")]
     [InlineData("--listen 127.0.0.2", "needs --public-url")]
     [InlineData("--listen n1 --public-url https://hub.test/{port}/", "must be an IP address")]
@@ -37,16 +38,20 @@ public sealed class PublicUrlTests
     }
 
     [Theory]
-    [InlineData("/proxy/80/", "/proxy/80/swarm", "/swarm")]
-    [InlineData("/proxy/80/", "/swarm", "/swarm")]
-    [InlineData("/proxy/80/", "/proxy/80", "/")]
-    [InlineData("/proxy/80/", "/proxy/8080/", "/proxy/8080/")]
-    [InlineData("/user/a%40b/", "/user/a@b/data", "/data")]
-    [InlineData("/swarm/", "/swarm", "/swarm")]
-    [InlineData("/swarm/", "/swarm/swarm", "/swarm")]
-    [InlineData("/", "/swarm", "/swarm")]
-    public void The_prefix_is_removed_unless_the_proxy_has_done_it(string prefix, string path, string expected) =>
-        Assert.Equal(expected, PublicUrl.Parse(Portal + prefix).Strip(new PathString(path)).Value);
+    [InlineData("/node/n1/8080ROOT/swarm", "/swarm")]
+    [InlineData("ROOT/swarm", "/swarm")]
+    [InlineData("ROOT//swarm", "/swarm")]
+    [InlineData("/node/n1/8080ROOT", "/")]
+    public async Task The_prefix_is_removed_unless_the_proxy_has_done_it(string path, string expected) => Assert.Equal(
+        expected, (await PostAsync("portal.test", Portal, "Swarm-Token", Token, path)).HttpContext.Request.Path.Value);
+
+    [Fact]
+    public async Task A_request_outside_the_random_path_gets_no_cookie_even_with_the_token()
+    {
+        HttpResponse response = await PostAsync("portal.test", Portal, "Swarm-Token", Token, "/node/n1/8080/");
+
+        Assert.Equal((401, 0), (response.StatusCode, response.Headers.SetCookie.Count));
+    }
 
     [Theory]
     [InlineData("portal.test", Portal, 204)]
@@ -65,22 +70,24 @@ public sealed class PublicUrlTests
     [Fact]
     public async Task The_token_buys_a_cookie_for_the_prefix_which_other_cookies_do_not_hide()
     {
-        Assert.StartsWith($"{Portal}/node/n1/8080/#token=", _guard.UrlAt(8080).AbsoluteUri);
+        Assert.Matches($"^{Portal}/node/n1/8080/[0-9a-f]{{32}}/#token=", _guard.UrlAt(8080).AbsoluteUri);
         Assert.Equal(401, (await PostAsync("portal.test", Portal, "Swarm-Token", "0")).StatusCode);
         string cookie = (await PostAsync("portal.test", Portal, "Swarm-Token", Token)).Headers.SetCookie.ToString();
         Assert.Matches(
-            "^swarm-dashboard-8080=[0-9a-f]{64}; path=/node/n1/8080; secure; samesite=strict; httponly$", cookie);
+            $"^swarm-dashboard=[0-9a-f]{{64}}; path=/node/n1/8080{Root}; secure; samesite=strict; httponly$", cookie);
 
-        const string Others = """a={"b": [1, 2]}; swarm-dashboard-8080=0""";
+        const string Others = """a={"b": [1, 2]}; swarm-dashboard=0""";
         Assert.Equal(401, (await PostAsync("portal.test", Portal, "Cookie", Others)).StatusCode);
         string all = $"{Others}; {cookie.Split(';')[0]}; {Others}";
         Assert.Equal(200, (await PostAsync("portal.test", Portal, "Cookie", all)).StatusCode);
     }
 
-    private async Task<HttpResponse> PostAsync(string host, string? origin, string header, string value)
+    private async Task<HttpResponse> PostAsync(
+        string host, string? origin, string header, string value, string path = "ROOT/")
     {
         DefaultHttpContext http = new() { RequestServices = s_services };
-        (http.Request.Method, http.Request.Path, http.Connection.LocalPort) = ("POST", "/", 8080);
+        (http.Request.Method, http.Connection.LocalPort) = ("POST", 8080);
+        http.Request.Path = path.Replace("ROOT", Root, StringComparison.Ordinal);
         (http.Request.Headers.Host, http.Request.Headers.Origin, http.Request.Headers[header]) = (host, origin, value);
         http.Request.Headers["X-Forwarded-Host"] = "portal.test";
         await _guard.InvokeAsync(http, _ => Task.CompletedTask);
