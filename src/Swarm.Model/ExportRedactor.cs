@@ -8,15 +8,15 @@ internal static class ExportRedactor
     /// <summary>What a secret is replaced by.</summary>
     internal const string Hidden = "***";
 
-    private const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|\$?'[^']*'";
+    internal const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|\$?'[^']*'";
     private const string Unquoted = @"(?:\\[^\r\n]|[^\s;&|""'])";
-    private const string Value = $"(?:{Quoted}|{Unquoted}+)";
+    internal const string Value = $"(?:{Quoted}|{Unquoted}+)";
 
     // In a shell, a backslash at the end of a line is part of the gap between two words.
-    private const string Gap = @"(?:\s|\\\r?\n)";
+    internal const string Gap = @"(?:\s|\\\r?\n)";
 
     // A flag that another one follows has no value, and the other one may have a secret.
-    private const string FlagValue = $@"(?:{Quoted}|-?(?:\\[^\r\n]|[^\s;&|""'\\-]){Unquoted}*)";
+    internal const string FlagValue = $@"(?:{Quoted}|-?(?:\\[^\r\n]|[^\s;&|""'\\-]){Unquoted}*)";
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
@@ -48,6 +48,10 @@ internal static class ExportRedactor
     private static readonly ScreenedRegex s_name = new($"^{SecretPatterns.Name}$", SecretPatterns.NameWord, Options);
     private static readonly ScreenedRegex s_token =
         new(SecretPatterns.Token, SecretPatterns.TokenStart, RegexOptions.CultureInvariant);
+
+    // The first group of each is the text before the secret.
+    private static readonly ScreenedRegex[] s_values =
+        [s_header, s_assignment, s_flag, s_login, .. ToolPasswords.Patterns];
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text) =>
@@ -82,7 +86,7 @@ internal static class ExportRedactor
     internal static string Code(string text, Func<string, bool> isReference)
     {
         text = s_token.Replace(Urls(text), Hidden);
-        foreach (ScreenedRegex secret in (ReadOnlySpan<ScreenedRegex>)[s_header, s_assignment, s_flag, s_login])
+        foreach (ScreenedRegex secret in s_values)
         {
             text = secret.Replace(
                 text,
@@ -101,7 +105,7 @@ internal static class ExportRedactor
     {
         string[] values = LongestFirst(variableValues, MinVariableLength);
         string previous = "";
-        foreach (string argument in arguments)
+        foreach (string argument in ToolPasswords.HideIn([.. arguments]))
         {
             bool isValue = previous.StartsWith('-') && !argument.StartsWith("--", StringComparison.Ordinal);
             bool isSecret = isValue && (IsSecret(previous, argument)
@@ -124,6 +128,7 @@ internal static class ExportRedactor
     {
         string line = string.Join(' ', command);
         IEnumerable<string> written = s_assignment.Matches(line).Concat(s_flag.Matches(line))
+            .Concat(ToolPasswords.Patterns.SelectMany(pattern => pattern.Matches(line)))
             .Where(match => !SecretPatterns.IsHarmless(match.ValueSpan)).Take(MaxSecrets)
             .Select(match => match.Value[match.Groups[1].Length..].Trim('"', '\''))
             .Where(value => !value.StartsWith('$'));

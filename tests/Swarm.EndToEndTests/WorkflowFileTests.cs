@@ -53,6 +53,7 @@ public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper o
         (await swarm.RunAsync("campaign", "export", "--to", second)).AssertSuccess();
         (await swarm.RunAsync("campaign", "run", second)).AssertSuccess();
         CommandResult again = (await swarm.RunAsync("campaign", "export", "--schema", "1.4")).AssertSuccess();
+        Assert.Contains("The export holds the campaign's commands", again.Error);
 
         using JsonDocument recorded = JsonDocument.Parse(File.ReadAllText(second));
         JsonElement workflow = recorded.RootElement.GetProperty("workflow");

@@ -71,6 +71,9 @@ internal static class ExportCommand
         Action<Stream> write = options.Format == WfFormat
             ? await ReadInstanceAsync(client, options, context, cancellationToken)
             : await ReadProvenanceAsync(client, options, context, cancellationToken);
+        context.Terminal.WriteMessage(
+            "The export holds the campaign's commands, without the passwords that Swarm recognises; read it before you "
+            + "share it.");
         if (options.To is not { FullName: var path })
         {
             using MemoryStream document = new();

@@ -34,6 +34,43 @@ public sealed class SecretPatternsTests
     public void The_value_of_a_secret_name_is_removed(string template) => AssertRemoved(template, "hunter");
 
     [Theory]
+    [InlineData("/usr/bin/mysql -u lab -P 3306 -p# cohort", "/usr/bin/mysql -u lab -P 3306 -p*** cohort")]
+    [InlineData("mariadb-dump -p# cohort", "mariadb-dump -p*** cohort")]
+    [InlineData("sshpass -p # ssh -p 22 host", "sshpass -p *** ssh -p 22 host")]
+    [InlineData("sshpass -p# scp a b", "sshpass -p*** scp a b")]
+    [InlineData("lftp -u lab,# example.org", "lftp -u *** example.org")]
+    [InlineData("smbclient //h/share -U lab%# -c ls", "smbclient //h/share -U *** -c ls")]
+    [InlineData("sqlplus -s lab/#@cohort @sql/a", "sqlplus -s *** @sql/a")]
+    [InlineData("mongodump -u lab -p # -d a", "mongodump -u lab -p *** -d a")]
+    [InlineData("podman login -u lab -p # registry", "podman login -u lab -p *** registry")]
+    [InlineData("sqlcmd -U lab -P # -i a", "sqlcmd -U lab -P *** -i a")]
+    [InlineData("ldapsearch -w # -b a", "ldapsearch -w *** -b a")]
+    [InlineData("redis-cli -a # ping", "redis-cli -a *** ping")]
+    [InlineData("7z x -p# a.7z", "7z x -p*** a.7z")]
+    [InlineData("iinit #", "iinit ***")]
+    public void The_password_of_a_common_tool_is_removed_from_scripts_and_arguments(string template, string expected)
+    {
+        string command = template.Replace("#", "hunter", StringComparison.Ordinal);
+
+        Assert.Equal($"date; {expected} | wc", ExportRedactor.Text($"date; {command} | wc"));
+        Assert.Equal($"ssh host '{expected}'", ExportRedactor.Text($"ssh host '{command}'"));
+        Assert.Equal(
+            expected.Split(' '),
+            ExportRedactor.Arguments(template.Split(' ').Select(word => word.Replace("#", "a 'b;c")), []));
+    }
+
+    [Theory]
+    [InlineData("mysql -e 'a; b' \\\n  -p'x y' db", "mysql -e 'a; b' \\\n  -p*** db")]
+    [InlineData("smbclient -U 'lab%x y' //h/s", "smbclient -U *** //h/s")]
+    [InlineData("sqlplus \"lab/x y@db\"", "sqlplus ***")]
+    [InlineData("mysql -p db; mkdir -pv a", null)]
+    [InlineData("mysql db\nmkdir -pv a", null)]
+    [InlineData("podman run -p 80:80 image", null)]
+    [InlineData("gzip -P 4 a", null)]
+    public void Only_the_password_of_the_tool_itself_is_removed(string script, string? expected) =>
+        Assert.Equal(expected ?? script, ExportRedactor.Text(script));
+
+    [Theory]
     [InlineData("ghp_")]
     [InlineData("ghs_")]
     [InlineData("github_pat_")]
