@@ -157,6 +157,9 @@ public sealed record ActivitySpec
     /// <summary>Whether it is never delegated to another site.</summary>
     public bool StaysAtSite { get; init; }
 
+    /// <summary>Whether its outputs may leave the site although it reads data that is kept there.</summary>
+    internal bool ReleasesOutputs { get; init; }
+
     /// <summary>The files that it stands for in a delegated campaign; null for an activity that runs.</summary>
     public ProvidedOutputs? Provided { get; init; }
 

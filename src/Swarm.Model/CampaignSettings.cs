@@ -34,6 +34,12 @@ public sealed record CampaignSettings
     /// </summary>
     public IReadOnlyList<DataRef> KeptAtSite { get; init; } = [];
 
+    /// <summary>
+    /// Whether what is computed from that data is kept too. The campaigns and triggers that were signed before 0.6.0
+    /// lack it, because they could not release anything.
+    /// </summary>
+    internal bool KeepsResults { get; init; }
+
     /// <summary>Whether its program adds steps to it while it runs. It then ends only after that program.</summary>
     internal bool IsOpen { get; init; }
 

@@ -71,6 +71,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         InPlaceBytes = wire.InPlaceBytes,
         Pause = wire.Pause is { } pause ? new(pause.LengthMicros, pause.UntilMicros) : null,
         StaysAtSite = wire.StaysAtSite,
+        ReleasesOutputs = wire.ReleasesOutputs,
         Provided = wire.Provided is null ? null : Read(wire.Provided),
         Delegated = DelegatedAttemptCodec.Read(wire.Delegated),
         Step = ReadOptional(wire.Step),

@@ -50,6 +50,7 @@ internal static class ActivityWriter
             InPlaceBytes = activity.InPlaceBytes,
             Pause = activity.Pause is var (length, until) ? new() { LengthMicros = length, UntilMicros = until } : null,
             StaysAtSite = activity.StaysAtSite,
+            ReleasesOutputs = activity.ReleasesOutputs,
             Provided = activity.Provided is { } files
                 ? new() { Manifest = OutcomeCodec.Encode(files.Manifest), Source = files.Source?.Text ?? "" }
                 : null,

@@ -69,6 +69,7 @@ public static class CampaignCodec
         piece.Open = graph.Settings.IsOpen;
         piece.Launch = LaunchCodec.Encode(graph.Settings.Launch);
         piece.StopAfterFailures = graph.Settings.StopAfterFailures;
+        piece.KeepsResults = graph.Settings.KeepsResults;
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

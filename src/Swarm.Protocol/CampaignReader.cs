@@ -22,6 +22,8 @@ internal sealed class CampaignReader
     private static readonly uint s_launch = Tag(V1.Campaign.LaunchFieldNumber);
     private static readonly uint s_stays =
         WireFormat.MakeTag(V1.Campaign.StaysAtSiteFieldNumber, WireFormat.WireType.Varint);
+    private static readonly uint s_keepsResults =
+        WireFormat.MakeTag(V1.Campaign.KeepsResultsFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_open = WireFormat.MakeTag(V1.Campaign.OpenFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_stop =
         WireFormat.MakeTag(V1.Campaign.StopAfterFailuresFieldNumber, WireFormat.WireType.Varint);
@@ -140,6 +142,10 @@ internal sealed class CampaignReader
         else if (tag == s_stays)
         {
             _settings = _settings with { StaysAtSite = input.ReadBool() || _settings.StaysAtSite };
+        }
+        else if (tag == s_keepsResults)
+        {
+            _settings = _settings with { KeepsResults = input.ReadBool() };
         }
         else if (tag == s_open)
         {

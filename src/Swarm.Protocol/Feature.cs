@@ -157,6 +157,13 @@ internal sealed record Feature(string Name, string Description)
         OfActivityOrBody("pauses", "a delay", activity => activity.Pause is not null),
     ];
 
+    /// <summary>It needs protocol 25, because an older agent would send the results to another site.</summary>
+    internal static Feature KeptResults { get; } = new("kept-results", "keeping results at the site")
+    {
+        IsUsedByCampaign = campaign => campaign.Settings.KeepsResults
+            || campaign.Latest.Any(activity => activity.WithBodies().Any(one => one.ReleasesOutputs)),
+    };
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -206,6 +213,10 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest = request =>
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,
         },
+        new("upload-removal", "'swarm data rm'")
+        {
+            IsUsedByRequest = request => request is V1.CollectGarbageRequest { Upload.Length: > 0 },
+        },
         new("restart", "'swarm agent restart'") { IsUsedByRequest = request => request is V1.RestartRequest },
         new("debugging", "'swarm activity debug'") { IsUsedByRequest = request => request is V1.AttemptRequest },
         new("leftovers", "fetching leftovers") { IsUsedByRequest = request => request is V1.LeftoversRequest },
@@ -253,6 +264,7 @@ internal sealed record Feature(string Name, string Description)
         OpenCampaigns,
         .. StartControls,
         FailureLimits,
+        KeptResults,
         RaisedWalltimes,
         StorageCommands,
         AutomaticLimits,

@@ -267,6 +267,16 @@ public sealed partial class Activity
     }
 
     /// <summary>
+    /// Lets the activity's outputs go to a linked site although they are computed from data that
+    /// <see cref="Campaign.KeepAtSite"/> keeps. The activity itself still runs where that data is.
+    /// </summary>
+    public Activity ReleaseFromSite()
+    {
+        Unsent.ReleasesOutputs = true;
+        return this;
+    }
+
+    /// <summary>
     /// Names the result folders of <see cref="Campaign.ForEachLine"/> or <c>ForEachFile</c> so that a
     /// glob lists them in the order of the items: <c>00001</c> for the first line, <c>00001-KEY</c> for the first file.
     /// Files are ordered by their paths, with <c>part2</c> before <c>part10</c>.

@@ -86,15 +86,13 @@ public sealed partial class Campaign
 
     /// <summary>
     /// Keeps data at the site where the campaign is submitted. An activity that reads or produces any of it is never
-    /// delegated; what is computed from it may leave.
+    /// delegated. What is computed from it is kept too, until a step calls <see cref="Activity.ReleaseFromSite"/>.
     /// </summary>
     /// <remarks>
     /// A mark on a trigger's files covers every reader of the watched folder. A mark on a block's output covers its
-    /// whole body, and one on a block's input covers all that the block generates. A mark on what a transfer copies
-    /// covers the readers of the copy. An activity that reaches a kept path through a symbolic link stays too. An
-    /// output that is a link to a kept input fails its activity with <c>OutputRejected</c> if a reader could take it to
-    /// another site, so mark that output as well. That check does not cover a reused result, or one from before the
-    /// sites were linked. A mark that matches nothing gets a warning.
+    /// whole body, and one on a block's input covers all that the block generates. An activity that reaches a kept path
+    /// through a symbolic link stays too. A released output that is only a link to a kept input fails its activity with
+    /// <c>OutputRejected</c>. A mark that matches nothing gets a warning.
     /// </remarks>
     /// <param name="data">Files or folders, such as <c>instrument://raw</c>, or the outputs of activities.</param>
     public Campaign KeepAtSite(params Input[] data)

@@ -69,6 +69,9 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.AtMostOnce"/>
     public Future<T> AtMostOnce() => Configure(activity => activity.AtMostOnce());
 
+    /// <inheritdoc cref="Activity.ReleaseFromSite"/>
+    public Future<T> ReleaseFromSite() => Configure(activity => activity.ReleaseFromSite());
+
     /// <summary>
     /// Lets a map complete with the results of those calls that succeeded, in the order of their items. The campaign
     /// still ends as failed if a call fails.

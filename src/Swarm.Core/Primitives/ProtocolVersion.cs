@@ -200,6 +200,12 @@ public static class ProtocolVersion
     /// <summary>The entry that activates a protocol version also takes a snapshot.</summary>
     public const int ActivationSnapshots = 25;
 
+    /// <summary>What is computed from data that is kept at a site can be kept there too.</summary>
+    public const int KeptResults = 25;
+
+    /// <summary>A snapshot rewrites a pack of the archive without the campaigns that have left it.</summary>
+    public const int RewrittenPacks = 25;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 25;
 }

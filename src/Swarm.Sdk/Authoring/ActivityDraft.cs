@@ -68,6 +68,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool StaysAtSite { get; set; }
 
+    internal bool ReleasesOutputs { get; set; }
+
     internal bool IsInOrder { get; set; }
 
     internal ItemsDraft Items { get; set; }

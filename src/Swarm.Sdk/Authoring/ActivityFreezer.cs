@@ -51,6 +51,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Copies = Copies(),
             Priority = _draft.Priority,
             StaysAtSite = _draft.StaysAtSite,
+            ReleasesOutputs = _draft.ReleasesOutputs,
             Limits = _draft.Limits,
             RetryPolicy = _draft.RetryPolicy,
             Checkpoint = _draft.Checkpoint is { } saved

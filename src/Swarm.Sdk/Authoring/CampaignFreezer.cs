@@ -210,6 +210,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
                 StopAfterFailures = campaign.StopAfterFailures,
                 StaysAtSite = campaign.StaysAtSite,
                 KeptAtSite = kept,
+                KeepsResults = kept.Length > 0,
                 IsOpen = open is not null,
             },
             activities,

@@ -134,6 +134,40 @@ public sealed class DelegationTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task What_is_computed_from_kept_data_leaves_only_if_a_step_releases_it()
+    {
+        await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);
+        await using LiveSite hpc = await LiveSite.StartAsync("hpc", ["node"], LiveSite.Everyone("lab"));
+        await lab.LinkAsync(hpc);
+        lab.Write("raw/x", "frame\n");
+        File.CreateSymbolicLink($"{lab.Agent.Options.Fabric.Root}/latest", "raw");
+        static CampaignGraph Graph(string folder, bool releases) => CampaignGraph.Create(
+            CampaignId.New(),
+            "derived",
+            [
+                Orders.Sh("clean", "sort x > a", "a").Reads($"scope://{folder}/x").On("scope"),
+                Orders.Sh("count", "wc -l a > b", "b").Reads("activity://clean").On("scope") with
+                {
+                    ReleasesOutputs = releases,
+                },
+                Orders.Sh("read", "cat b").Reads("activity://count").On("site:hpc"),
+            ],
+            [],
+            new() { KeptAtSite = [DataRef.Parse("scope://raw")], KeepsResults = true });
+
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => lab.Agent.SubmitAsync(Graph("raw", false)));
+        Assert.Contains("call ReleaseFromSite()", refusal.Message);
+        Assert.Contains(
+            "through a link to data that is kept", (await lab.Agent.RunAsync(Graph("latest", false))).RootCauseMessage);
+        Assert.Empty(await hpc.HostedAsync());
+
+        await lab.RunAsync(Graph("raw", releases: true));
+        Assert.Equal([ActivityState.Completed], await hpc.HostedAsync());
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Waiting_work_overflows_to_a_free_site_unless_its_author_forbids_it()
     {
         await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);

@@ -53,6 +53,11 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, Feature.FailureLimits.Description, ProtocolVersion.FailureLimits);
         }
 
+        if (reading.Protocol < ProtocolVersion.KeptResults && Feature.KeptResults.IsUsedByCampaign!(graph))
+        {
+            RequireProtocol(reading, Feature.KeptResults.Description, ProtocolVersion.KeptResults);
+        }
+
         if (graph.Settings.Launch is not null)
         {
             RequireProtocol(reading, Feature.LaunchRecords.Description, ProtocolVersion.Pipelines);

@@ -39,8 +39,7 @@ internal static class KeptLinks
                 ErrorCode.OutputRejected,
                 $"its output '{Printable.Of(path, 100)}' is a link to the input "
                 + $"'{Printable.Of(inputs[IdentityOf(file.Stat)].First(), 100)}', which is kept at this site, and a "
-                + "reader could take it to another; add this activity's Output to KeepAtSite(...), or call "
-                + "StayAtSite() on its readers");
+                + "reader could take it to another; write a copy instead, or call StayAtSite() on its readers");
         }
     }
 

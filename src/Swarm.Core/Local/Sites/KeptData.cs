@@ -31,10 +31,18 @@ public static class KeptData
 
         DataRef? kept = FindMark(graph, marks, ReferencesOf(activity))
             ?? marks.FirstOrDefault(mark => activity.Outputs.Any(output => Covers(mark, output)));
-        return kept is null ? null : $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site";
+        if (kept is null)
+        {
+            return null;
+        }
+
+        string reason = $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site";
+        return !graph.Settings.KeepsResults
+            || ReferencesOf(activity).Concat(activity.Outputs).Any(data => Covers(kept, data))
+                ? reason : $"{reason}, and so are its results; call ReleaseFromSite() on the step whose outputs may go";
     }
 
-    /// <summary>Whether a reference names kept data, or a copy that the campaign makes of it.</summary>
+    /// <summary>Whether a reference names kept data, or a copy or result that the campaign makes of it.</summary>
     public static bool IsKept(CampaignGraph graph, DataRef data) =>
         FindMark(graph, [.. MarksOf(graph)], AsReadHere(graph, data)) is not null;
 
@@ -75,14 +83,14 @@ public static class KeptData
     }
 
     /// <summary>
-    /// The paths whose bytes or lines reach an activity through a transfer or a generator. Only their holders know
-    /// whether they are links to kept data.
+    /// The paths whose data reaches an activity through other activities. Only their holders know whether they are
+    /// links to kept data.
     /// </summary>
     public static IReadOnlyList<DataRef.At> IndirectSourcesOf(CampaignGraph graph, ActivitySpec activity) =>
     [
         .. Reach(graph, CarriedBy(graph, activity)).OfType<DataRef.Output>()
-            .Select(output => Find(graph, output.Activity)).Where(producer => producer?.Plugin == TransferPlugin)
-            .SelectMany(transfer => ReferencesOf(transfer!))
+            .Select(output => Find(graph, output.Activity)).OfType<ActivitySpec>()
+            .SelectMany(producer => SourcesOf(graph, producer))
             .Concat(GeneratorsOf(graph, activity).SelectMany(ItemSourcesOf))
             .OfType<DataRef.At>().Where(at => at.Place.Site is null).Distinct(),
     ];
@@ -142,7 +150,7 @@ public static class KeptData
         marks.Length == 0 ? null : Reach(graph, references)
             .Select(data => marks.FirstOrDefault(mark => Covers(mark, data))).FirstOrDefault(mark => mark is not null);
 
-    // The references, and all other names under which the campaign has the same bytes.
+    // The references, their other names in the campaign, and the data from which they inherit a mark.
     private static IEnumerable<DataRef> Reach(CampaignGraph graph, IEnumerable<DataRef> references)
     {
         HashSet<DataRef> seen = [];
@@ -166,9 +174,7 @@ public static class KeptData
                     yield return new DataRef.Output(generator.Expansion!.Join, "");
                 }
 
-                // The outputs of a join or a transfer are its inputs.
-                same = producer.Plugin is Expansion.Plugin or TransferPlugin
-                    ? ReferencesOf(producer).SelectMany(input => AsReadHere(graph, input)) : [];
+                same = SourcesOf(graph, producer).SelectMany(input => AsReadHere(graph, input));
             }
 
             foreach (DataRef other in same.Where(seen.Add))
@@ -177,6 +183,15 @@ public static class KeptData
             }
         }
     }
+
+    // The data from which an activity's outputs inherit a mark. The outputs of a join or a transfer are its inputs.
+    private static IEnumerable<DataRef> SourcesOf(CampaignGraph graph, ActivitySpec producer) => producer switch
+    {
+        { ReleasesOutputs: true } => [],
+        _ when graph.Settings.KeepsResults => CarriedBy(graph, producer),
+        { Plugin: Expansion.Plugin or TransferPlugin } => ReferencesOf(producer),
+        _ => [],
+    };
 
     // The outputs that are published at a path. Any output may be in the campaign's own folder.
     private static IEnumerable<DataRef> WritersOf(CampaignGraph graph, DataRef data)

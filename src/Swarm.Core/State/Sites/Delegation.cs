@@ -91,6 +91,7 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             Step = null,
             Results = [],
             IsForced = false,
+            ReleasesOutputs = false,
             Copies = 0,
             Priority = 0,
             Limits = [],

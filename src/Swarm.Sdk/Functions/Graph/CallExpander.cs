@@ -234,6 +234,7 @@ internal sealed class CallExpander
         {
             Arguments = [FunctionCalls.Program, $"{mode}".ToLowerInvariant()],
             StaysAtSite = _whole.Draft.StaysAtSite,
+            ReleasesOutputs = _whole.Draft.ReleasesOutputs && mode != CallMode.Split,
             IsRepeatable = _whole.Draft.IsRepeatable,
         });
         Argument types = new(Scope);
@@ -264,6 +265,12 @@ internal sealed class CallExpander
 
     private Activity Write(Activity activity, CallMode mode, IReadOnlyList<Argument> arguments, Type? item)
     {
+        // A partial result of a reduction may be a single item.
+        if (mode is CallMode.Reduce or CallMode.ReducePart && activity.Name != _whole.Name)
+        {
+            activity.Draft.ReleasesOutputs = false;
+        }
+
         Argument function = _call.Function;
         JsonObject call = new()
         {

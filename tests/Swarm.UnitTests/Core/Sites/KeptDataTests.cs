@@ -1,5 +1,6 @@
 using Swarm.Core.Local.Sites;
 using Swarm.Model;
+using Swarm.Protocol;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Xunit;
@@ -43,12 +44,12 @@ public sealed class KeptDataTests
     }
 
     [Fact]
-    public async Task The_same_bytes_are_kept_under_another_name_but_not_what_is_computed_from_them()
+    public async Task The_same_bytes_are_kept_under_another_name_but_not_what_a_step_releases()
     {
         Activity byPath = _campaign.Bash("by-path", "date > a").Writes("scope://raw/a");
         Activity byName = _campaign.Bash("by-name", "date > b").Writes("scope://other/b");
         Activity copy = _campaign.Transfer("copy", "scope://raw/c", "scope://copies/c");
-        Activity sum = _campaign.Bash("sum", "wc c").Reads("scope://raw/c").Stdout("sum");
+        Activity sum = _campaign.Bash("sum", "wc c").Reads("scope://raw/c").Stdout("sum").ReleaseFromSite();
         _campaign.KeepAtSite("scope://raw", byName.Output);
         _campaign.Noop("a").Reads(byPath.Output);
         _campaign.Noop("b").Reads("scope://other").After(byName);
@@ -64,6 +65,52 @@ public sealed class KeptDataTests
         Assert.Equal(["raw", "other/b", "raw/a", "copies/c"], KeptData.PathsOf(graph));
     }
 
+    [Fact]
+    public async Task Results_inherit_a_mark_until_a_step_releases_them()
+    {
+        _campaign.KeepAtSite("scope://raw");
+        Activity clean = _campaign.Step("clean").Bash($"cat x > {StepFile.Out("a")}").Reads("scope://raw/x");
+        Activity merge = _campaign.Step("merge").Bash($"cat {clean} > {StepFile.Out("b")}");
+        Activity count = _campaign.Step("count").Bash($"wc {merge} > {StepFile.Out("c")}").ReleaseFromSite();
+        _campaign.Step("plot").Bash($"cat {count}");
+        _campaign.Step("both").Bash($"cat {count} {merge}");
+        _campaign.Step("later").Bash($"date").After(merge);
+
+        CampaignGraph graph = CampaignCodec.Decode((await _campaign.FreezeAsync(default)).Bytes);
+
+        const string Inherited = "'scope://raw' is kept at this site, and so are its results; call ReleaseFromSite()";
+        Assert.All(["merge", "count", "both"], name => AssertReason(Inherited, graph, name));
+        Assert.All(["plot", "later"], name => AssertReason(null, graph, name));
+        Assert.Equal(
+            ["clean", "merge", "count", "both"],
+            graph.Activities.Where(one => KeptData.Marked(graph, one).StaysAtSite).Select(one => one.Name));
+        Assert.Equal([DataRef.Parse("scope://raw/x")], KeptData.IndirectSourcesOf(graph, graph.Activities[2]));
+
+        // A trigger that was signed before 0.6.0 goes on as it did.
+        graph = CampaignGraph.Create(graph.Id, "c", graph.Activities, [], graph.Settings with { KeepsResults = false });
+        AssertReason(null, graph, "merge");
+    }
+
+    [Fact]
+    public async Task The_values_of_functions_inherit_a_mark_too()
+    {
+        Future<int[]> list = _campaign.Step("list").Call(() => new int[3]);
+        _campaign.KeepAtSite(list.Output);
+        Future<int[]> kept = _campaign.Step("kept").Map(list, item => item + 1);
+        Future<int[]> free = _campaign.Step("free").Map(list, item => item % 2).ReleaseFromSite();
+        _ = _campaign.Step("stays").Call(items => items.Length, kept);
+        _ = _campaign.Step("goes").Call(items => items.Length, free);
+        _ = _campaign.Step("sum").Reduce(kept, (a, b) => a + b).ReleaseFromSite();
+
+        CampaignGraph graph = (await _campaign.FreezeAsync(default)).Graph;
+        graph = Grow(Grow(Grow(graph, "kept.expand", "0"), "free.expand", "0"), "sum.1.expand", "0");
+
+        // Only the whole sum is released, and not the partial ones that it reads.
+        AssertReason("'activity://list' is kept", graph, "sum");
+        AssertReason("'activity://list' is kept", graph, "stays");
+        AssertReason(null, graph, "goes");
+    }
+
     [Theory]
     [InlineData("scope://copies/c", true)]
     [InlineData("store://again", true)]
@@ -77,7 +124,7 @@ public sealed class KeptDataTests
         _campaign.Transfer("again", "scope://copies/c", "store://again/c").After(copy);
         _campaign.Transfer("upload", copy.Output, "s3://bucket/out");
         _campaign.Transfer("other", "scope://public", "scope://copies/d");
-        _campaign.Bash("sum", "wc c > sums").Reads("scope://raw/c").Writes("scope://sums");
+        _campaign.Bash("sum", "wc c > sums").Reads("scope://raw/c").Writes("scope://sums").ReleaseFromSite();
         CampaignGraph graph = (await _campaign.KeepAtSite("scope://raw").FreezeAsync(default)).Graph;
         ActivitySpec reader = new()
         {
@@ -86,7 +133,9 @@ public sealed class KeptDataTests
             Inputs = [ActivityInput.Of(DataRef.Parse(path.Replace("ID", graph.Id.Text, StringComparison.Ordinal)))],
         };
 
-        Assert.Equal(isKept ? "'scope://raw' is kept at this site" : null, KeptData.GetRefusalReason(graph, reader));
+        Assert.Equal(
+            isKept ? "'scope://raw' is kept at this site" : null,
+            KeptData.GetRefusalReason(graph, reader)?.Split(',')[0]);
     }
 
     [Theory]
@@ -95,7 +144,7 @@ public sealed class KeptDataTests
     [InlineData("reader", false)]
     public async Task An_output_may_leave_only_with_a_reader_that_is_free_to(string marked, bool mayLeave)
     {
-        Activity link = _campaign.Bash("link", "ln -s x out").Reads("scope://raw/x").Writes("out");
+        Activity link = _campaign.Bash("link", "ln -s x out").Reads("scope://raw/x").Writes("out").ReleaseFromSite();
         Activity copy = _campaign.Transfer("copy", link.Output, "scope://copies").StayAtSite();
         Activity reader = _campaign.Noop("read").Reads("scope://copies/out").After(copy);
         _campaign.Noop("unrelated").Reads("scope://public");

@@ -74,6 +74,7 @@ internal static class SettingTable
         new("++++++++++++", "On/1", (it, _) => it.On(it.Draft.Place is { } site ? $"{site}/tag:gpu" : "tag:gpu"),
             spec => spec.Placement.Tag == "gpu"),
         new("+++++++++RR+", "StayAtSite/0", (it, _) => it.StayAtSite(), spec => spec.StaysAtSite),
+        new("+++++++++h++", "ReleaseFromSite/0", (it, _) => it.ReleaseFromSite(), spec => spec.ReleasesOutputs),
         new("+RR++++++R++", "AsHook/2", (it, _) => it.AsHook(HookEvent.Failure),
             spec => spec.Hook?.On == HookEvent.Failure),
 
