@@ -147,13 +147,18 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>The campaigns of a user that have not ended, newest first.</summary>
-    internal async Task<IReadOnlyList<CampaignSummary>> UnfinishedCampaignsAsync(
+    internal async Task<IReadOnlyList<(string Id, bool IsRevoked)>> UnfinishedCampaignsAsync(
         string owner, CancellationToken cancellationToken)
     {
         ListCampaignsRequest request = new() { UnfinishedOf = owner, Limit = 10_000 };
         ListCampaignsReply reply = await _link
             .CallAsync((c, r, o) => c.ListCampaignsAsync(r, o), request, cancellationToken).ConfigureAwait(false);
-        return [.. reply.Campaigns.Select(CampaignMapper.Of).Where(one => one.Owner == owner && !one.State.IsFinal())];
+        HashSet<string> revoked = [.. reply.Revoked];
+        return
+        [
+            .. reply.Campaigns.Select(CampaignMapper.Of).Where(one => one.Owner == owner && !one.State.IsFinal())
+                .Select(one => (one.Id, revoked.Contains(one.Id))),
+        ];
     }
 
     /// <summary>
@@ -283,12 +288,18 @@ public sealed class SwarmClient : IDisposable
     /// </summary>
     /// <param name="dryRun">Whether to count what would be removed, and remove nothing.</param>
     /// <param name="cancellationToken">Stops waiting for the response.</param>
-    public async Task<IReadOnlyList<CollectedGarbage>> CollectGarbageAsync(
-        bool dryRun = false, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<CollectedGarbage>> CollectGarbageAsync(
+        bool dryRun = false, CancellationToken cancellationToken = default) =>
+        CollectAsync(dryRun, "", cancellationToken);
+
+    /// <summary>Collects garbage, or removes only the upload with a digest if that is not empty.</summary>
+    internal async Task<IReadOnlyList<CollectedGarbage>> CollectAsync(
+        bool dryRun, string upload, CancellationToken cancellationToken)
     {
+        string order = $"{(dryRun ? "gc dry-run" : "gc")} {upload}".TrimEnd();
         CollectGarbageReply reply = await _link.CallAsync(
             (c, r, o) => c.CollectGarbageAsync(r, o),
-            new CollectGarbageRequest { DryRun = dryRun, Order = _link.ProveRequest(dryRun ? "gc dry-run" : "gc") },
+            new CollectGarbageRequest { DryRun = dryRun, Upload = upload, Order = _link.ProveRequest(order) },
             TimeSpan.FromHours(1),
             cancellationToken).ConfigureAwait(false);
         return [.. reply.Agents.Select(one => new CollectedGarbage(one.Name, one.Files, one.Bytes, one.Problem))];

@@ -325,7 +325,8 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             s_limit,
             "the approval is applied and the generated activity runs");
 
-        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab", "--keep-running"))
+            .AssertSuccess();
         await a.WaitForLogAsync("trust list 2 is active");
         await File.WriteAllTextAsync(gate, "");
 

@@ -13,7 +13,8 @@ namespace Swarm.Cli.Ca;
 internal static class RevokeCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(string NameOrSerial, bool IsUser, string Why, string? Folder, bool KeepEnrolled);
+    internal sealed record Options(
+        string NameOrSerial, bool IsUser, string Why, string? Folder, bool KeepEnrolled, bool KeepRunning);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -32,6 +33,10 @@ internal static class RevokeCommand
         {
             Description = "NAME is an issuer: keep the agents that it enrolled and that have joined the swarm",
         };
+        Option<bool> keepRunning = new("--keep-running")
+        {
+            Description = "NAME is a user: let the running steps finish, instead of canceling the campaigns",
+        };
         Option<string?> folder = CaOptions.Folder();
         return binder.Bind(
             new Command(
@@ -43,11 +48,12 @@ internal static class RevokeCommand
                 user,
                 why,
                 keep,
+                keepRunning,
                 folder,
             },
             parsed => new Options(
                 parsed.GetRequiredValue(which), parsed.GetValue(user), parsed.GetValue(why)!, parsed.GetValue(folder),
-                parsed.GetValue(keep)),
+                parsed.GetValue(keep), parsed.GetValue(keepRunning)),
             RunAsync);
     }
 
@@ -82,31 +88,53 @@ internal static class RevokeCommand
             .FirstOrDefault(one => one.Kind == PrincipalKind.User
                 && one.Serial.Equals(options.NameOrSerial, StringComparison.OrdinalIgnoreCase))?.Name
             ?? (kind == PrincipalKind.User ? options.NameOrSerial : null);
-        string[]? running = user is null ? null : await FindRunningAsync(user, context, cancellationToken);
-        context.Output.Write(
-            running is null ? report : report.Field("running", "still running", Cell.Of(running)));
-        if (running is [var first, ..])
-        {
-            context.Terminal.WriteMessage(
-                $"Their running activities go on, and no others start. To end them: swarm campaign cancel {first}");
-        }
-
-        return ExitCode.Done;
+        int exitCode = user is null
+            ? ExitCode.Done : await CancelCampaignsAsync(user, options, report, context, cancellationToken);
+        context.Output.Write(report);
+        return exitCode;
     }
 
-    // Null if no agent tells.
-    private static async Task<string[]?> FindRunningAsync(
-        string user, CommandContext context, CancellationToken cancellationToken)
+    // The campaigns that the user signed with another certificate, which is still valid, go on.
+    private static async Task<int> CancelCampaignsAsync(
+        string user, Options options, Report report, CommandContext context, CancellationToken cancellationToken)
     {
+        List<string> canceled = [];
+        List<string>? running = null;
         try
         {
             using SwarmClient client = context.Silent.Connect();
-            return [.. (await client.UnfinishedCampaignsAsync(user, cancellationToken)).Select(one => one.Id)];
+            var campaigns = await client.UnfinishedCampaignsAsync(user, cancellationToken);
+            running = [.. campaigns.Select(one => one.Id)];
+            foreach ((string id, _) in campaigns.Where(one => one.IsRevoked && !options.KeepRunning))
+            {
+                await client.CancelCampaignAsync(id, $"its owner was revoked: {options.Why}", cancellationToken);
+                canceled.Add(id);
+                running.Remove(id);
+            }
+
+            if (running is [var first, ..])
+            {
+                context.Terminal.WriteMessage($"To end a campaign that still runs: swarm campaign cancel {first}");
+            }
+
+            return ExitCode.Done;
         }
-        catch (SwarmException)
+        catch (SwarmException failure)
         {
-            context.Terminal.WriteMessage($"No agent told what {user} still runs; see 'swarm campaign list'.");
-            return null;
+            context.Terminal.WriteMessage(
+                $"The campaigns of {user} may still run: {failure.Message.TrimEnd('.')}. Run this command again, or "
+                + "cancel them as an operator with 'swarm campaign cancel'.");
+
+            // A CA may be offline by design.
+            return running is null ? ExitCode.Done : ExitCode.Failed;
+        }
+        finally
+        {
+            if (running is not null)
+            {
+                report.Field("canceled", "canceled", Cell.Of([.. canceled]))
+                    .Field("running", "still running", Cell.Of([.. running]));
+            }
         }
     }
 

@@ -45,6 +45,12 @@ internal sealed class CampaignRequestHandler(
                 reply.Campaigns.AddRange(found
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
                     .Select(campaign => SummaryMapper.Of(campaign, core.Queries, now)));
+                if (request.UnfinishedOf.Length > 0)
+                {
+                    reply.Revoked.AddRange(found.Take(reply.Campaigns.Count)
+                        .Where(one => users.GetRevocationReason(one.Id) is not null).Select(one => one.Id.Text));
+                }
+
                 return reply;
             },
             cancellationToken);
