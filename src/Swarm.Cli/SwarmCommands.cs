@@ -75,6 +75,7 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.ListCommand.Create(binder)),
                 binder.WithLocal(Data.PutCommand.Create(binder), LocalUse.Write),
                 Data.CopiesCommand.Create(binder),
+                binder.WithLocal(Data.RemoveCommand.Create(binder)),
                 binder.WithLocal(Data.GcCommand.Create(binder)),
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),

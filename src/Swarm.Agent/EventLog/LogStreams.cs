@@ -211,7 +211,12 @@ internal sealed class LogStreams(
         StreamConfig found = await GetOrCreateAsync(BlobConfig(), cancellationToken);
         await ChangeAsync(
             found,
-            found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = found.DenyPurge || DeniesPurge },
+            found with
+            {
+                AllowRollupHdrs = false,
+                DenyDelete = found.DenyDelete || location.Broker.StoreFolder is null,
+                DenyPurge = found.DenyPurge || DeniesPurge,
+            },
             cancellationToken);
     }
 
@@ -295,7 +300,7 @@ internal sealed class LogStreams(
         Discard = StreamConfigDiscard.New,
         MaxBytes = Unlimited,
         NumReplicas = options.Replicas,
-        DenyDelete = true,
+        DenyDelete = location.Broker.StoreFolder is null,
         DenyPurge = DeniesPurge,
         AllowDirect = true,
     };

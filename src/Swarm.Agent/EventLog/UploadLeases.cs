@@ -14,6 +14,9 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
     /// <summary>The most subjects in one reply of the broker. A list of this length may be incomplete.</summary>
     internal const int MaxListed = 100_000;
 
+    // No user has this name.
+    private const string NoClaims = "(removed)";
+
     private readonly string _prefix = $"$O.{subjects.Blobs}.C.lease.";
 
     /// <summary>Records an upload. Those without a campaign share a lease for each day.</summary>
@@ -25,6 +28,21 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
     internal Task<ulong> AddOwnerAsync(
         CampaignId? campaign, Digest digest, CampaignOwner user, CancellationToken cancellationToken) =>
         AppendAsync(campaign, $"{user.Name} {digest}", cancellationToken);
+
+    /// <summary>Records who has put content without a campaign. Unlike a lease, the record does not end.</summary>
+    internal Task<ulong> ClaimAsync(Digest digest, CampaignOwner user, CancellationToken cancellationToken) =>
+        PublishAsync(ClaimsOf(digest), user.Name, cancellationToken);
+
+    /// <summary>Ends all claims to some content, which has been removed.</summary>
+    internal Task<ulong> EndClaimsAsync(Digest digest, CancellationToken cancellationToken) =>
+        PublishAsync(ClaimsOf(digest), NoClaims, cancellationToken);
+
+    /// <summary>The users who have put some content since it was last removed.</summary>
+    internal async Task<HashSet<string>> ClaimantsOfAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        IEnumerable<(string Text, long)> records = await ReadRecordsAsync(ClaimsOf(digest), cancellationToken);
+        return [.. records.Select(record => record.Text).Reverse().TakeWhile(name => name != NoClaims)];
+    }
 
     /// <summary>What a user has uploaded for a campaign, or for none, as far as those leases still exist.</summary>
     internal async Task<HashSet<Digest>> UploadsOfAsync(
@@ -55,26 +73,26 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
     internal Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
         UploadLease lease, CancellationToken cancellationToken) => ReadAsync(lease, "", cancellationToken);
 
+    private string ClaimsOf(Digest digest) => $"$O.{subjects.Blobs}.C.claim.{digest}";
+
     private Task<ulong> AppendAsync(CampaignId? campaign, string record, CancellationToken cancellationToken) =>
-        broker.PublishAsync(
+        PublishAsync(
             _prefix + (campaign?.Text ?? $"_{DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).DayNumber}"),
-            Encoding.UTF8.GetBytes(record),
-            id: null,
-            BrokerConnection.ApiTimeout,
-            cancellationToken).AsTask();
+            record,
+            cancellationToken);
+
+    private Task<ulong> PublishAsync(string subject, string record, CancellationToken cancellationToken) =>
+        broker.PublishAsync(
+            subject, Encoding.UTF8.GetBytes(record), id: null, BrokerConnection.ApiTimeout, cancellationToken).AsTask();
 
     private async Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
         UploadLease lease, string prefix, CancellationToken cancellationToken)
     {
         HashSet<Digest> digests = [];
         long lastMicros = 0;
-        await using OrderedReader records = new(broker, subjects.BlobStream, "obj", after: 0, lease.Subject);
-        for (ulong left = await records.OpenAsync(cancellationToken); left > 0; left--)
+        foreach ((string text, long micros) in await ReadRecordsAsync(lease.Subject, cancellationToken))
         {
-            // The lease may have been purged since it was listed.
-            Delivery record = await broker.SendAsync(records.NextAsync, BrokerConnection.ApiTimeout, cancellationToken);
-            lastMicros = record.Micros;
-            string text = Encoding.UTF8.GetString(record.Data.Span);
+            lastMicros = micros;
             if (text.StartsWith(prefix, StringComparison.Ordinal)
                 && Digest.TryParse(text[prefix.Length..], out Digest digest))
             {
@@ -84,5 +102,20 @@ internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, 
 
         TimeSpan age = time.GetUtcNow() - DateTimeOffset.UnixEpoch.AddMicroseconds(lastMicros);
         return (digests, age > UploadLease.Duration);
+    }
+
+    private async Task<List<(string Text, long Micros)>> ReadRecordsAsync(
+        string subject, CancellationToken cancellationToken)
+    {
+        List<(string, long)> found = [];
+        await using OrderedReader records = new(broker, subjects.BlobStream, "obj", after: 0, subject);
+        for (ulong left = await records.OpenAsync(cancellationToken); left > 0; left--)
+        {
+            // A lease may have been purged since it was listed.
+            Delivery record = await broker.SendAsync(records.NextAsync, BrokerConnection.ApiTimeout, cancellationToken);
+            found.Add((Encoding.UTF8.GetString(record.Data.Span), record.Micros));
+        }
+
+        return found;
     }
 }

@@ -59,6 +59,36 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         subject.Split('.').Any(token => token is "*" or ">") ? Task.CompletedTask
         : PurgeAsync(stream, new JsonObject { ["filter"] = subject }, cancellationToken);
 
+    /// <summary>
+    /// Removes the messages of one subject, and has the server overwrite them. A purge would leave their bytes in its
+    /// files until those are compacted, but it is all that a stream with <c>deny_delete</c> allows.
+    /// </summary>
+    internal async Task EraseSubjectAsync(string stream, string subject, CancellationToken cancellationToken)
+    {
+        if ((bool?)(await InfoAsync(stream, cancellationToken))?["config"]?["deny_delete"] == true)
+        {
+            await PurgeSubjectAsync(stream, subject, cancellationToken);
+            return;
+        }
+
+        JsonObject last = new() { ["last_by_subj"] = subject };
+        try
+        {
+            while (!subject.Split('.').Any(token => token is "*" or ">"))
+            {
+                JsonNode found = await RequestAsync(
+                    $"{Api}STREAM.MSG.GET.{stream}", last, BrokerConnection.ApiTimeout, cancellationToken);
+                JsonObject message = new() { ["seq"] = (ulong)found["message"]!["seq"]! };
+                await RequestAsync(
+                    $"{Api}STREAM.MSG.DELETE.{stream}", message, BrokerConnection.ApiTimeout, cancellationToken);
+            }
+        }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.MessageNotFound)
+        {
+            // None is left.
+        }
+    }
+
     /// <summary>Makes a stream elect another leader.</summary>
     internal Task StepDownAsync(string stream, CancellationToken cancellationToken) =>
         RequestAsync($"{Api}STREAM.LEADER.STEPDOWN.{stream}", null, s_queryTimeout, cancellationToken);

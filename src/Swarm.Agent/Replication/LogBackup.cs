@@ -131,6 +131,7 @@ internal sealed class LogBackup
             config["num_replicas"] = replicas;
             config["max_msg_size"] = -1;
             config["deny_purge"] = false;
+            config["deny_delete"] = name == Streams[0].Name;
             config.Remove("metadata");
             await using TarReader tar = new(File.OpenRead(_path));
             TarEntry? entry;

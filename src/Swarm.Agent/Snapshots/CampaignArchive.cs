@@ -47,6 +47,48 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         }
     }
 
+    /// <summary>
+    /// Replaces the packs that keep other campaigns by copies in which some locations are empty, so that a trim of the
+    /// log removes the last of a deleted campaign. It waits while the broker is unavailable.
+    /// </summary>
+    internal async Task RewriteAsync(
+        ulong snapshot, IReadOnlyList<ArchiveLocation> released, TimeProvider time, CancellationToken cancellationToken)
+    {
+        ILookup<V1.PackReference, ArchiveLocation> affected;
+        lock (_gate)
+        {
+            affected = released.ToLookup(location => PackOf(location)!);
+        }
+
+        foreach (IGrouping<V1.PackReference, ArchiveLocation> gone in affected.Where(one => one.Count() < one.Key.Live))
+        {
+            V1.ArchivePack? pack = await BrokerRetry.UntilAnsweredAsync(
+                token => ReadPackAsync(ModelCodec.Decode(gone.Key.Digest), token), time, cancellationToken);
+
+            // No agent can read a pack that the broker has lost, so all leave it as it is.
+            if (pack is null)
+            {
+                continue;
+            }
+
+            pack = pack.Clone();
+            foreach (ArchiveLocation location in gone)
+            {
+                pack.Campaigns[location.Index - gone.Key.First] = ByteString.Empty;
+            }
+
+            // A reader of a deleted campaign may still hold the earlier reference.
+            StateBlob blob = StateBlob.Of(pack.ToByteArray());
+            V1.PackReference rewritten = gone.Key.Clone();
+            rewritten.Digest = ModelCodec.Encode(blob.Digest);
+            lock (_gate)
+            {
+                _pending.Add((snapshot, blob));
+                _packs[_packs.IndexOf(gone.Key)] = rewritten;
+            }
+        }
+    }
+
     /// <summary>Adds the campaigns of a snapshot, and drops the packs of which no campaign is left.</summary>
     /// <returns>The packs that the snapshot refers to.</returns>
     internal V1.PackReference[] Add(
@@ -125,7 +167,7 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         V1.PackReference? reference = await located.WaitAsync(cancellationToken);
         V1.ArchivePack? pack =
             reference is null ? null : await ReadPackAsync(ModelCodec.Decode(reference.Digest), cancellationToken);
-        return pack?.Campaigns.ElementAtOrDefault(header.Location.Index - reference!.First) is { } bytes
+        return pack?.Campaigns.ElementAtOrDefault(header.Location.Index - reference!.First) is { IsEmpty: false } bytes
             ? V1.SavedCampaign.Parser.ParseFrom(bytes)
             : throw new SwarmException(
                 ErrorCode.ChecksumMismatch,

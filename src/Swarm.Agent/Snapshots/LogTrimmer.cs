@@ -76,7 +76,7 @@ internal sealed class LogTrimmer(
         string[] superseded = await log.StateBlobs.FindSupersededAsync(target.Sequence, needed, cancellationToken);
         foreach (string subject in superseded)
         {
-            await admin.PurgeSubjectAsync(log.Subjects.BlobStream, subject, cancellationToken);
+            await admin.EraseSubjectAsync(log.Subjects.BlobStream, subject, cancellationToken);
         }
 
         Log.LogTrimmed(logger, target.Sequence);

@@ -81,7 +81,12 @@ internal sealed class SnapshotSaver(
             _candidates.Enqueue(candidate);
         }
 
-        Task encoding = archive.Adding = Task.Run(() => Encode(candidate, snapshot, running, archived, host));
+        Task encoding = archive.Adding = Task.Run(async () =>
+        {
+            await archive.RewriteAsync(
+                candidate.Sequence, snapshot.RewritesPacks ? snapshot.Released : [], time, _ending.Token);
+            Encode(candidate, snapshot, running, archived, host);
+        });
         StartSigning(candidate, encoding);
 
         SavedCampaign Complete(CampaignImage image) => new(image, changesOf(image.Id));

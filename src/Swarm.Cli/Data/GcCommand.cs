@@ -25,7 +25,12 @@ internal static class GcCommand
     private static async Task<int> RunAsync(bool isDryRun, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        IReadOnlyList<CollectedGarbage> agents = await client.CollectGarbageAsync(isDryRun, cancellationToken);
+        return Print(await client.CollectGarbageAsync(isDryRun, cancellationToken), isDryRun, context);
+    }
+
+    /// <summary>Prints what each agent has removed, and returns the exit code.</summary>
+    internal static int Print(IReadOnlyList<CollectedGarbage> agents, bool isDryRun, CommandContext context)
+    {
         context.Output.Write(Report.OfList(Grid.Of(
             agents,
             new Column<CollectedGarbage>("agent", "agent", row => Cell.Of(row.Agent)),

@@ -74,6 +74,7 @@ internal static class CommandExamples
         "swarm data transfers last",
         "swarm data copies",
         "swarm data copies 2",
+        "swarm data rm 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
         "swarm data gc --dry-run",
         "swarm trigger add frames campaign.cs --watch microscope://frames --pattern \"*.tif\"",
         "swarm trigger add nightly campaign.cs --cron \"30 2 * * *\" --time-zone Europe/Zurich",

@@ -91,6 +91,9 @@ public abstract record Effect
         /// <summary>The campaigns that left memory and are in the archive already.</summary>
         public IReadOnlyList<CampaignId> Unchanged { get; init; } = [];
 
+        /// <summary>Whether the packs of <see cref="Released"/> are written again without those campaigns.</summary>
+        public bool RewritesPacks { get; init; }
+
         /// <summary>The locations that were given up since the last snapshot.</summary>
         public IReadOnlyList<ArchiveLocation> Released { get; init; } = [];
     }

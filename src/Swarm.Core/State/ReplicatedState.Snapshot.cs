@@ -94,6 +94,7 @@ internal sealed partial class ReplicatedState
             Archived = archived,
             Unchanged = unchanged,
             Released = released,
+            RewritesPacks = Views.Protocol >= ProtocolVersion.RewrittenPacks,
         };
     }
 

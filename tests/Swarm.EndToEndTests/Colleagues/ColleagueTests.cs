@@ -1,3 +1,4 @@
+using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
@@ -41,34 +42,74 @@ public sealed class ColleagueTests
         Assert.Contains(
             "eve can add files on the hosts, and read their own and the world-readable ones.",
             (await facility[Operator].RunAsync("invite", "eve", "--user")).AssertSuccess().Error);
+        Assert.Contains(
+            "edge can read the log and all data of the swarm.",
+            (await facility[Operator].RunAsync("invite", "edge")).AssertSuccess().Error);
     }
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
-    public async Task A_revocation_ends_the_open_streams_and_lists_what_still_runs()
+    public async Task A_colleague_removes_only_an_upload_that_is_theirs_alone_and_that_no_campaign_uses()
+    {
+        await using SharedFacility facility = await StartAsync();
+        (TestHome ann, TestHome boss) = (facility["ann"], facility[Operator]);
+        string digest = Digest.Of("cohort"u8).ToString();
+        async Task PutAsync(TestHome home) =>
+            (await home.RunAsync("data", "put", home.File("cohort", "cohort"))).AssertSuccess();
+
+        await PutAsync(boss);
+        await PutAsync(ann);
+        (await ann.RunAsync("data", "rm", digest)).AssertRefused(ExitCode.NotAllowed, "not an upload of user ann");
+        (await boss.RunAsync("data", "rm", digest)).AssertSuccess();
+
+        await PutAsync(ann);
+        (await ann.RunAsync(["campaign", "run", "--id", "reader", .. Job("cat in", input: "cohort")])).AssertSuccess();
+        CommandResult used = await ann.RunAsync("data", "rm", digest, "-o", "json");
+        Assert.Equal(ExitCode.Failed, used.ExitCode);
+        Assert.Contains("is used by a campaign", used.Json[0].GetProperty("problem").GetString());
+
+        (await ann.RunAsync("campaign", "delete", "reader")).AssertSuccess();
+        (await boss.RunAsync("data", "get", digest, "before")).AssertSuccess();
+        (await ann.RunAsync("data", "rm", digest)).AssertSuccess();
+        Assert.NotEqual(ExitCode.Done, (await boss.RunAsync("data", "get", digest, "after")).ExitCode);
+    }
+
+    [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_revocation_ends_the_open_streams_and_the_programs_unless_they_are_kept()
     {
         await using SharedFacility facility = await StartAsync();
         TestHome ann = facility["ann"];
+        string id = CampaignId.New().Text;
         (await ann.RunAsync(["campaign", "run", "--id", "over", .. Job("true")])).AssertSuccess();
-        (await ann.RunAsync(["campaign", "run", "--id", "long", "--detach", .. Job("echo on >&2; sleep 600")]))
+        (await ann.RunAsync(["campaign", "run", "--id", id, "--detach", .. Job("echo on >&2; sleep 600")]))
             .AssertSuccess();
-        await using ChildProgram logs = ann.Start(["activity", "logs", "long/work", "--follow"]);
-        await using ChildProgram watch = ann.Start(["campaign", "watch", "long"]);
+        await using ChildProgram logs = ann.Start(["activity", "logs", $"{id}/work", "--follow"]);
+        await using ChildProgram watch = ann.Start(["campaign", "watch", id]);
         await Until.HoldsAsync(
             () => logs.Output.Concat(logs.Error).Contains("on") && watch.Output.Count + watch.Error.Count > 0,
             s_limit,
             "both streams are open");
 
-        CommandResult revoked = await facility[Operator].RunAsync("ca", "revoke", "ann", "--user", "-o", "json");
+        string[] revoke = ["ca", "revoke", "ann", "--user", "--why", "has left", "-o", "json"];
+        CommandResult revoked = await facility[Operator].RunAsync([.. revoke, "--keep-running"]);
 
-        Assert.Equal(["long"], revoked.Json.GetProperty("running").EnumerateArray().Select(id => id.GetString()));
-        Assert.Contains("swarm campaign cancel long", revoked.Error);
+        Assert.Equal([id], revoked.Json.GetProperty("running").EnumerateArray().Select(one => one.GetString()));
+        Assert.Contains($"swarm campaign cancel {id}", revoked.Error);
         foreach (CommandResult ended in await Task.WhenAll(logs.WaitAsync(s_limit), watch.WaitAsync(s_limit)))
         {
             Assert.Equal(ExitCode.NotAllowed, ended.ExitCode);
             Assert.Contains("revoked", ended.Error);
         }
+
+        Assert.NotEmpty(ProcessTable.WithVariable($"SWARM_CAMPAIGN={id}"));
+        revoked = (await facility[Operator].RunAsync(revoke)).AssertSuccess();
+        Assert.Equal([id], revoked.Json.GetProperty("canceled").EnumerateArray().Select(one => one.GetString()));
+        Assert.Empty(revoked.Json.GetProperty("running").EnumerateArray());
+        await Until.HoldsAsync(
+            () => !ProcessTable.WithVariable($"SWARM_CAMPAIGN={id}").Any(), s_limit, "the program has ended");
     }
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]

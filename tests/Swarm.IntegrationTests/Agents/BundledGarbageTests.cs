@@ -208,6 +208,61 @@ public sealed class BundledGarbageTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task After_a_trim_no_part_of_the_archive_has_a_deleted_campaign()
+    {
+        await using LiveSwarm swarm =
+            await LiveSwarm.StartAsync(new PoolOptions { Retention = TimeSpan.Zero }, "alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        JetStreamEventLog log = alpha.Get<JetStreamEventLog>();
+        await alpha.RunAsync(ArchiveScenario.Graph("old", Orders.Sh("a", ": MARKER")));
+        await alpha.RunAsync(ArchiveScenario.Graph("kept", Orders.Sh("a", "true")));
+        await swarm.SnapshotAsync();
+        Assert.True(await HasMarkerAsync());
+
+        await DeleteAsync(alpha, "old");
+        ulong without = await swarm.SnapshotAsync();
+        await swarm.SnapshotAsync();
+        await Until.HoldsAsync(
+            () => swarm.Agents.SelectMany(agent => agent.Logged(3306)).Any(line => line.EndsWith($" {without}")),
+            ArchiveScenario.Limit,
+            "the log is trimmed");
+
+        Assert.False(await HasMarkerAsync());
+        LiveAgent gamma = await swarm.AddAsync("gamma");
+        Assert.Equal(ActivityState.Completed, await gamma.StateOfAsync("kept"));
+        await DeleteAsync(gamma, "kept");
+        await swarm.SnapshotAsync();
+
+        async Task<bool> HasMarkerAsync()
+        {
+            List<byte[]?> parts = [];
+            foreach (string subject in await log.StateBlobs.FindSupersededAsync(
+                ulong.MaxValue, new HashSet<Digest>(), default))
+            {
+                Assert.True(Digest.TryParse(subject.Split('.')[^4], out Digest digest));
+                parts.Add(await log.StateBlobs.GetAsync(digest, default));
+            }
+
+            return parts.Exists(part => part.AsSpan().IndexOf("MARKER"u8) >= 0);
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_upload_that_is_too_large_for_the_broker_leaves_both_of_its_holders()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha", "beta");
+        using Sdk.SwarmClient client = Sdk.SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using MemoryStream content = new(new byte[65 << 20]);
+        Digest large = (await client.PutAsync(content)).Digest;
+        Assert.All(swarm.Agents, agent => Assert.True(agent.Holds(large)));
+
+        await swarm["beta"].Client.CollectGarbageAsync(new() { Upload = large.ToString() });
+
+        Assert.All(swarm.Agents, agent => Assert.False(agent.Holds(large)));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Without_a_retention_only_empty_folders_and_unused_bundled_files_go()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha");

@@ -287,6 +287,7 @@ internal sealed class DataRequestHandler(
             $"content {digest.Short} cannot be stored",
             Task.WhenAll(
                 eventLog.Leases.AddAsync(campaign, digest, cancellationToken),
+                campaign is null ? eventLog.Leases.ClaimAsync(digest, by, cancellationToken) : Task.FromResult(0UL),
                 by.IsConfined
                     ? eventLog.Leases.AddOwnerAsync(campaign, digest, by, cancellationToken) : Task.FromResult(0UL)));
         access.Grant(by, [digest]);

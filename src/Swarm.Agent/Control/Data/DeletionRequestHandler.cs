@@ -1,4 +1,6 @@
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
@@ -19,6 +21,7 @@ internal sealed class DeletionRequestHandler(
     ReadBarrier barrier,
     SubmissionHandler submissions,
     GarbageCollector collector,
+    JetStreamEventLog log,
     GrpcPeerTransport peers)
 {
     private const int MaxParallelism = 16;
@@ -49,11 +52,11 @@ internal sealed class DeletionRequestHandler(
         };
     }
 
-    /// <summary>Collects garbage at every member.</summary>
+    /// <summary>Collects garbage, or removes one upload, at every member.</summary>
     internal async Task<V1.CollectGarbageReply> CollectAsync(
         V1.CollectGarbageRequest request, CancellationToken cancellationToken)
     {
-        Authenticate(request);
+        Digest? upload = await RequireOwnUploadAsync(request, Authenticate(request), cancellationToken);
         IReadOnlyList<Member> members =
             await reader.QueryAsync((core, _) => core.Queries.View.Members, cancellationToken);
         var results = new V1.CollectGarbageReply.Types.Agent[members.Count];
@@ -73,6 +76,11 @@ internal sealed class DeletionRequestHandler(
 
             results[i].Name = members[i].Agent.Text;
         });
+        if (upload is { } removed && !request.DryRun && results.All(result => result.Problem.Length == 0))
+        {
+            await ConfirmRemovalAsync(removed, cancellationToken);
+        }
+
         return new V1.CollectGarbageReply { Agents = { results } };
     }
 
@@ -84,7 +92,9 @@ internal sealed class DeletionRequestHandler(
         {
             CampaignOwner user = Authenticate(request);
             await barrier.WaitAsync("", cancellationToken);
-            (long files, long bytes) = await collector.CollectAsync(user, request.DryRun, cancellationToken);
+            (long files, long bytes) = await RequireOwnUploadAsync(request, user, cancellationToken) is { } upload
+                ? await collector.RemoveUploadAsync(upload, request.DryRun, cancellationToken)
+                : await collector.CollectAsync(user, request.DryRun, cancellationToken);
             return new() { Files = files, Bytes = bytes };
         }
         catch (Exception e)
@@ -109,6 +119,47 @@ internal sealed class DeletionRequestHandler(
             : header.Location == default ? header with { Stored = queries.Find(header.Id)!.StoredBytes } : header;
     }
 
-    private CampaignOwner Authenticate(V1.CollectGarbageRequest request) =>
-        submissions.Authenticate(request.DryRun ? "gc dry-run" : "gc", request.Order).User;
+    // Null if the request is for all garbage. The refusal does not tell whether the content exists.
+    private async Task<Digest?> RequireOwnUploadAsync(
+        V1.CollectGarbageRequest request, CampaignOwner user, CancellationToken cancellationToken)
+    {
+        if (request.Upload.Length == 0)
+        {
+            return null;
+        }
+
+        if (!Digest.TryParse(request.Upload, out Digest upload))
+        {
+            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(request.Upload)}' is not a digest");
+        }
+
+        if (user.IsInGroup(CampaignOwner.Operators))
+        {
+            return upload;
+        }
+
+        HashSet<string> claimants = await BrokerErrors.ExplainAsync(
+            "the uploads cannot be looked up", log.Leases.ClaimantsOfAsync(upload, cancellationToken));
+        return claimants.SetEquals([user.Name]) ? upload : throw new SwarmException(
+            ErrorCode.NotAllowed,
+            $"content {upload.Short} is not an upload of {user} alone; ask an operator to remove it");
+    }
+
+    private async Task ConfirmRemovalAsync(Digest upload, CancellationToken cancellationToken)
+    {
+        await using Stream? left = await log.OpenAsync(upload, cancellationToken);
+        if (left is not null)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"the broker still has content {upload.Short}: try again, and if its streams have deny_purge, see "
+                + "\"Trim the log\" in docs/reference/broker.md");
+        }
+
+        await BrokerErrors.ExplainAsync(
+            "the removal cannot be recorded", log.Leases.EndClaimsAsync(upload, cancellationToken));
+    }
+
+    private CampaignOwner Authenticate(V1.CollectGarbageRequest request) => submissions.Authenticate(
+        $"{(request.DryRun ? "gc dry-run" : "gc")} {request.Upload}".TrimEnd(), request.Order).User;
 }

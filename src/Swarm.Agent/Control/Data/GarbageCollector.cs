@@ -1,6 +1,7 @@
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
+using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -32,7 +33,7 @@ internal sealed class GarbageCollector(
     /// <exception cref="SwarmException">This agent is not a member yet, or the broker does not answer.</exception>
     internal Task<(long Files, long Bytes)> CollectAsync(
         CampaignOwner user, bool isDryRun, CancellationToken cancellationToken) =>
-        InTurnAsync(user, isDryRun, cancellationToken);
+        InTurnAsync(() => RemoveAsync(user, isDryRun, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Collects the content of all deleted campaigns, removed triggers and abandoned dispatches. Since nobody has
@@ -40,19 +41,24 @@ internal sealed class GarbageCollector(
     /// </summary>
     /// <exception cref="SwarmException">This agent is not a member yet, or the broker does not answer.</exception>
     internal Task<(long Files, long Bytes)> CollectUnattendedAsync(CancellationToken cancellationToken) =>
-        InTurnAsync(user: null, isDryRun: false, cancellationToken);
+        InTurnAsync(() => RemoveAsync(user: null, isDryRun: false, cancellationToken), cancellationToken);
+
+    /// <summary>Removes content that <c>data put</c> has stored, however new it is.</summary>
+    /// <exception cref="SwarmException">The same, or the content is still in use.</exception>
+    internal Task<(long Files, long Bytes)> RemoveUploadAsync(
+        Digest upload, bool isDryRun, CancellationToken cancellationToken) =>
+        InTurnAsync(() => RemoveOneAsync(upload, isDryRun, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
     private async Task<(long Files, long Bytes)> InTurnAsync(
-        CampaignOwner? user, bool isDryRun, CancellationToken cancellationToken)
+        Func<Task<(long Files, long Bytes)>> remove, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            return await BrokerErrors.ExplainAsync(
-                "the broker did not do its part", RemoveAsync(user, isDryRun, cancellationToken));
+            return await BrokerErrors.ExplainAsync("the broker did not do its part", remove());
         }
         finally
         {
@@ -89,22 +95,57 @@ internal sealed class GarbageCollector(
         ];
         HashSet<Digest> garbage = [.. bundled, .. isOperator ? store.UnusedSince(time.GetUtcNow() - s_grace) : []];
         garbage.UnionWith(lists.SelectMany(list => list.Digests));
+        await RemoveNeededAsync(garbage, uploads, cancellationToken);
+        (long copies, long copyBytes) = store.Shared.Collect(one => isOperator || garbage.Contains(one), isDryRun);
+        (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
+        bundled.IntersectWith(garbage);
+        (long blobs, long blobBytes) = await broker.RemoveAsync(bundled, uploads, isDryRun, cancellationToken);
+        if (!isDryRun)
+        {
+            ResultCache.RemoveEntriesOf(garbage, store.Folders);
+            Array.ForEach(lists, list => File.Delete(list.Path));
+        }
+
+        return (copies + files + blobs, copyBytes + bytes + blobBytes);
+    }
+
+    private async Task<(long Files, long Bytes)> RemoveOneAsync(
+        Digest upload, bool isDryRun, CancellationToken cancellationToken)
+    {
+        HashSet<Digest> garbage = [upload];
+        BrokerGarbage.Uploads uploads = await broker.ReadDispatchesAsync(cancellationToken);
+        await RemoveNeededAsync(garbage, uploads, cancellationToken);
+        if (garbage.Count == 0)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignConflict,
+                $"content {upload.Short} is used by a campaign, a trigger or a dispatch of the last day; delete that "
+                + "first");
+        }
+
+        if (!isDryRun)
+        {
+            store.UnmarkUpload(upload, DateTimeOffset.MaxValue);
+        }
+
+        (long copies, long copyBytes) = store.Shared.Collect(garbage.Contains, isDryRun);
+        (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
+        (long blobs, long blobBytes) = await broker.RemoveAsync(garbage, uploads, isDryRun, cancellationToken);
+        return isDryRun || store.SizeOf(upload) is null ? (copies + files + blobs, copyBytes + bytes + blobBytes)
+            : throw new SwarmException(
+                ErrorCode.CampaignConflict,
+                $"content {upload.Short} is being read here, or is a published file; end or delete that first");
+    }
+
+    private async Task RemoveNeededAsync(
+        HashSet<Digest> garbage, BrokerGarbage.Uploads uploads, CancellationToken cancellationToken)
+    {
         garbage.ExceptWith(uploads.InProgress);
         await RemoveReferencedAsync(garbage, cancellationToken);
         garbage.ExceptWith(await reader.QueryAsync(
             (core, _) => core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
                 .Select(file => file.Digest).ToArray(),
             cancellationToken));
-        (long copies, long copyBytes) = store.Shared.Collect(one => isOperator || garbage.Contains(one), isDryRun);
-        (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
-        bundled.IntersectWith(garbage);
-        (long blobs, long blobBytes) = await broker.RemoveAsync(bundled, uploads, isDryRun, cancellationToken);
-        foreach ((string path, _) in isDryRun ? [] : lists)
-        {
-            File.Delete(path);
-        }
-
-        return (copies + files + blobs, copyBytes + bytes + blobBytes);
     }
 
     // The campaigns in memory come last, and again if one of them was archived while the archive was read.

@@ -61,10 +61,12 @@ internal sealed class RecordSlot(string path, bool staysOpen) : IDisposable
         _length += end;
     }
 
+    /// <summary>Overwrites the record, which quotes the program's output and must not outlive its campaign.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     internal void Clear()
     {
-        if (Interlocked.Exchange(ref _length, 0) > KeptBytes)
+        int length = Interlocked.Exchange(ref _length, 0);
+        if (length > KeptBytes)
         {
             Dispose();
             _allocated = 0;
@@ -72,7 +74,7 @@ internal sealed class RecordSlot(string path, bool staysOpen) : IDisposable
             return;
         }
 
-        Write([0, 0, 0, 0]);
+        Write(new byte[length + sizeof(int)]);
     }
 
     /// <exception cref="IOException">The disk has failed.</exception>

@@ -41,6 +41,18 @@ internal sealed class ResultCache
         }
     }
 
+    /// <summary>Removes the entries that name a file with some content.</summary>
+    internal static void RemoveEntriesOf(IReadOnlySet<Digest> content, AgentFolders folders)
+    {
+        foreach (string path in content.Count == 0 ? [] : Directory.GetFiles(folders.Reuse))
+        {
+            if (Digest.TryParse(Path.GetFileName(path), out _) && Read(path).Any(file => content.Contains(file.Digest)))
+            {
+                File.Delete(path);
+            }
+        }
+    }
+
     /// <summary>The cache key of an attempt; null if its outputs are not reusable.</summary>
     internal async ValueTask<Digest?> KeyOfAsync(
         RunOrder order, IReadOnlyList<IReadOnlyList<PlannedFile>> inputs, CancellationToken cancellationToken)
