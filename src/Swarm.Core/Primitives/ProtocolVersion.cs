@@ -206,6 +206,12 @@ public static class ProtocolVersion
     /// <summary>A trigger waits longer for unseen writers, and a file's new version supersedes its campaign.</summary>
     public const int UnseenWriters = 25;
 
+    /// <summary>What is computed from data that is kept at a site can be kept there too.</summary>
+    public const int KeptResults = 25;
+
+    /// <summary>A snapshot rewrites a pack of the archive without the campaigns that have left it.</summary>
+    public const int RewrittenPacks = 25;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 25;
 }
