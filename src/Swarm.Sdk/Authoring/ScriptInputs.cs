@@ -10,6 +10,7 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
 
     private readonly OrderedDictionary<string, Input> _staged = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Reference, bool IsWritable), string> _paths = [];
+    private readonly HashSet<string> _namedOriginals = [];
     private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
     private readonly FileGroups _groups =
         new(all.Where(input => input.Name is null && Campaign.Read(input) is not DataRef.Output));
@@ -20,8 +21,12 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
     /// <summary>The inputs, without those that a folder among them contains.</summary>
     internal Input[] All => [.. _staged.Values.Where(input => !IsInFolder(input))];
 
-    /// <summary>A file that the script names both with and without <see cref="Input.Writable"/>; may be null.</summary>
-    internal string? Doubled => _staged.Values.GroupBy(input => input.Reference)
+    /// <summary>
+    /// A file that the script names both with and without <see cref="Input.Writable"/>, unless its author has given the
+    /// unchanged one a name; may be null.
+    /// </summary>
+    internal string? Doubled => _staged.Values.ExceptBy(_namedOriginals, input => input.Name)
+        .GroupBy(input => input.Reference)
         .Where(same => same.DistinctBy(input => input.IsWritable).Count() > 1)
         .Select(same => RefPath.BaseName(same.First().Name!)).FirstOrDefault();
 
@@ -30,6 +35,7 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
     {
         if (input.Name is { } name && !SurvivorExtensions.HasDefaultName(input))
         {
+            _namedOriginals.UnionWith(input.IsWritable ? [] : Companions.With(input).Select(file => file.Name!));
             return Stage(input, input.IsWritable && name == FileGroups.NameOf(input) ? FreePath(input, name) : name);
         }
 

@@ -7,10 +7,6 @@ namespace Swarm.Sdk.Authoring;
 /// <param name="items">All values of the command, from <see cref="ItemsOf"/>.</param>
 internal sealed class StepValues(Campaign campaign, IEnumerable<object?> items)
 {
-    private const int MaxWarnings = 5;
-    private const string TwoFiles = "with and without .Writable(), which gives two files; to read what it has changed, "
-        + "write .Writable() at each mention";
-
     private readonly List<StepFile> _outputs = [];
     private readonly List<(string What, string Remedy)> _problems = [];
 
@@ -52,11 +48,11 @@ internal sealed class StepValues(Campaign campaign, IEnumerable<object?> items)
     /// <summary>Gives the activity, which already reads the inputs, its outputs and its problems.</summary>
     internal Activity Complete(Activity activity)
     {
-        if (Inputs.Doubled is { } doubled
-            && campaign.Root.Warnings.Count(one => one.EndsWith(TwoFiles, StringComparison.Ordinal)) < MaxWarnings)
+        if (Inputs.Doubled is { } doubled)
         {
-            campaign.Root.Warnings.Add(
-                $"'{Printable.Of(activity.Name, 60)}' names '{Printable.Of(doubled, 60)}' {TwoFiles}");
+            _problems.Add((
+                $"it names '{Printable.Of(doubled, 60)}' with and without .Writable(), which gives two files",
+                "write .Writable() at each mention, or give the unchanged file a name with .As(\"name\")"));
         }
 
         activity.Draft.Problems = [.. _problems.Concat(Inputs.Problems).Distinct()];

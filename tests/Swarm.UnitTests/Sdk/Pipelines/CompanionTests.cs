@@ -58,17 +58,18 @@ public sealed class CompanionTests : IDisposable
     }
 
     [Fact]
-    public async Task Writable_files_of_one_name_stay_apart_and_a_plain_mention_is_warned_of()
+    public async Task Writable_files_of_one_name_stay_apart_and_a_plain_mention_needs_a_name()
     {
         Campaign campaign = _folder.Start();
         UserFile[] files = Files("t/x n/x");
         campaign.Step("s").Bash($"t {files[0].Writable()} {files[1].Writable()} {files[1].Writable()}");
-        campaign.Step("both").Bash($"t {files[0].Writable()} {files[0]}");
+        campaign.Step("named").Bash($"t {files[0].Writable()} {files[0].As("before")}");
+        Campaign both = _folder.Start();
+        both.Step("both").Bash($"t {files[0].Writable()} {files[0]}");
 
-        Swarm.Sdk.Authoring.FrozenCampaign frozen = await campaign.FreezeAsync(default);
-
-        Assert.Equal("t:x n:in/1/x", Layout(frozen.Graph.Activities[0]));
-        Assert.StartsWith("'both' names 'x' with and without .Writable()", Assert.Single(frozen.Warnings));
+        Assert.Equal(["t:x n:in/1/x", "t:x t:before"], (await GraphOf(campaign)).Activities.Select(Layout));
+        CampaignInvalidException refused = await Assert.ThrowsAsync<CampaignInvalidException>(() => GraphOf(both));
+        Assert.Contains("it names 'x' with and without .Writable()", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
