@@ -1,3 +1,6 @@
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
@@ -88,6 +91,49 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
         Assert.Null(_alpha.Store.SizeOf(Digest.Of("secret"u8)));
     }
 
+    [Theory]
+    [InlineData("exec 3> s; echo half >&3")]
+    [InlineData("trap '' TERM; exec 3> s; echo half >&3")]
+    public async Task A_file_whose_writer_was_killed_is_not_saved(string line)
+    {
+        RunOrder next = await InterruptAsync(line, "true");
+
+        Assert.Null(next.Checkpoint);
+    }
+
+    [Theory]
+    [InlineData("exec 3>> s; echo whole >&3")]
+    [InlineData("exec 3> s; trap 'echo whole >&3; exit 85' TERM")]
+    public async Task A_log_and_a_file_that_a_handler_has_finished_are_saved(string line)
+    {
+        await _beta.Succeed(await InterruptAsync(line, "test $(cat s) = whole"));
+    }
+
+    [Fact]
+    public async Task A_periodic_checkpoint_waits_until_its_file_is_closed()
+    {
+        string ready = Path.Combine(Path.GetDirectoryName(_alpha.Root)!, "ready");
+        RunOrder order = Orders.Single(
+            Orders.Sh("long", $"exec 3> s; echo half >&3; touch '{ready}'; until [ -e go ]; do sleep 0.1; done; "
+                + "echo rest >&3; exec 3>&-; touch closed; sleep 600") with
+            {
+                Checkpoint = new CheckpointPolicy(["s"]),
+            });
+        _ = _alpha.Start(order);
+        await Execution.TempFolder.WaitForFileAsync(ready);
+        Workspace workspace = new(_alpha.Folders, order);
+        using ContentPins.Scope pins = _alpha.Store.BeginPinScope();
+        CheckpointFiles files = new(
+            workspace, ["s"], _alpha.Staging.WatchFor(workspace), _alpha.Store,
+            _alpha.Fabric.ManifestFetcherFor(order.Activity.Campaign, pins), TimeProvider.System);
+
+        Assert.Null(await files.SnapshotAsync(rereadsAll: false, default));
+        await File.WriteAllTextAsync(workspace.PathOf("go"), "");
+        await Execution.TempFolder.WaitForFileAsync(workspace.PathOf("closed"));
+
+        Assert.Equal(Digest.Of("half\nrest\n"u8), Assert.Single((await files.SnapshotAsync(false, default))!).Digest);
+    }
+
     // Runs the first line at alpha and preempts it. Returns the order of the attempt that runs the second line.
     private async Task<RunOrder> InterruptAsync(string first, string second, string path = "s")
     {
@@ -97,7 +143,8 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
         ActivitySpec spec = Orders.Sh(
             "long", $"if [ $SWARM_ATTEMPT = 1 ]; then {first}; touch '{ready}'; sleep 600; else {second}; fi")
             .Reads("alpha://in", "alpha://queue");
-        RunOrder order = Orders.Single(spec with { Checkpoint = new CheckpointPolicy([path]) });
+        CheckpointPolicy policy = new([path]) { Grace = TimeSpan.FromSeconds(3) };
+        RunOrder order = Orders.Single(spec with { Checkpoint = policy });
         Task<ActivityOutcome> end = _alpha.Start(order);
         await Execution.TempFolder.WaitForFileAsync(ready);
 

@@ -21,6 +21,9 @@ internal sealed class Confinement
     /// <summary>The time between SIGTERM and SIGKILL; null for the agent's setting.</summary>
     internal TimeSpan? Grace { get; set; }
 
+    /// <summary>The workspace of programs that have a checkpoint; null for others.</summary>
+    internal string? CheckpointWorkspace { get; set; }
+
     /// <summary>The memory cgroup; null if the limit is enforced by polling.</summary>
     internal MemoryCgroup? Cgroup { get; init; }
 

@@ -12,7 +12,8 @@ namespace Swarm.Agent.Execution.Context;
 internal sealed class Checkpointer(
     RunOrder order, Digest inputs, CheckpointReplicator replicator, TimeProvider time, ILogger logger)
 {
-    private const int MaxTries = 3;
+    // The pauses double, so the tries outlast a write of eight minutes.
+    private const int MaxTries = 10;
     private const string NoFiles = "the program has not created the files";
 
     private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
@@ -145,7 +146,7 @@ internal sealed class Checkpointer(
         string problem = "";
         for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
         {
-            await (i > 0 ? Task.Delay(s_pause, time, cancellationToken) : Task.CompletedTask);
+            await (i > 0 ? Task.Delay(PauseBefore(i), time, cancellationToken) : Task.CompletedTask);
             try
             {
                 if ((fetch is not null && !await fetch(cancellationToken))
@@ -175,6 +176,12 @@ internal sealed class Checkpointer(
 
         Log.CheckpointNotSaved(logger, order.Activity, order.Attempt, problem);
         return problem;
+    }
+
+    private TimeSpan PauseBefore(int retry)
+    {
+        TimeSpan pause = s_pause * (1 << (retry - 1));
+        return order.Spec.Checkpoint!.Interval is { } interval && interval < pause ? interval : pause;
     }
 
     private async Task ReplicateAsync(OutputManifest manifest, TimeSpan limit, CancellationToken cancellationToken)

@@ -284,6 +284,7 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
     {
         TimeSpan? limit = process.TimeLimit;
         (TimeSpan wait, TimeSpan grace) = (WaitFor(limit), confinement.Grace ?? options.KillGrace);
+        InterruptedWrites writes = new(confinement.CheckpointWorkspace);
         int? signals = confinement.Grace is null || Skew is null ? null : Witness.Count(seesPending: false);
         try
         {
@@ -300,7 +301,7 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
                 && JobSignals.HasEnded(leader.Signal == 0 ? null : leader.Signal, leader.Code))
             {
                 // The signal has probably reached the others too, and did not come from this process.
-                await WaitOutAsync(child, new OtherGroups(child.Pid, process), grace);
+                await WaitOutAsync(child, new OtherGroups(child.Pid, process), grace, writes);
                 return (null, null);
             }
 
@@ -317,15 +318,18 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
             await Task.Delay(signals is null ? TimeSpan.Zero : Skew!.Usual, time, CancellationToken.None);
             bool hasSignal = signals is not null && Witness.Count() != signals;
             OtherGroups others = new(child.Pid, process);
-            Array.ForEach(hasSignal ? [] : others.Find(), group => Libc.SignalGroup(group, Libc.SignalTerminate));
-            child.Terminate(hasSignal);
-            await WaitOutAsync(child, others, grace);
+            writes.Terminate(() =>
+            {
+                Array.ForEach(hasSignal ? [] : others.Find(), group => Libc.SignalGroup(group, Libc.SignalTerminate));
+                child.Terminate(hasSignal);
+            });
+            await WaitOutAsync(child, others, grace, writes);
             return (usage, null);
         }
     }
 
     // A shell usually exits on a signal at once while its children handle it, so the grace period covers all.
-    private async Task WaitOutAsync(ChildProcess child, OtherGroups others, TimeSpan wait)
+    private async Task WaitOutAsync(ChildProcess child, OtherGroups others, TimeSpan wait, InterruptedWrites writes)
     {
         using CancellationTokenSource grace = new(wait, time);
         try
@@ -338,11 +342,13 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
         }
         catch (OperationCanceledException)
         {
+            writes.BeforeKill();
             Array.ForEach(others.Find(), group => Libc.SignalGroup(group, Libc.SignalKill));
         }
 
         child.Kill();
-        await child.Ended;
+        ProgramExit exit = await child.Ended;
+        writes.Record(JobSignals.HasEnded(exit.Signal == 0 ? null : exit.Signal, exit.Code));
 
         bool HasLiveMember() => !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid);
     }

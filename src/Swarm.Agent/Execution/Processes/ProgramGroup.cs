@@ -85,6 +85,7 @@ internal sealed class ProgramGroup(ProcessRunner runner, GroupSettings settings)
         {
             _confinement ??= runner.Limits.Take(settings.MemoryBytes, settings.Cores, settings.CgroupPlace);
             _confinement.Grace = settings.Grace;
+            _confinement.CheckpointWorkspace = settings.Grace is null ? null : settings.Folder;
             _running++;
             Status = Status with { IsEmpty = false };
             return _confinement;

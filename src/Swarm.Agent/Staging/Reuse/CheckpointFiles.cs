@@ -54,11 +54,20 @@ internal sealed class CheckpointFiles(
     /// </summary>
     /// <param name="rereadsAll">Whether to read also the files whose size and times are unchanged.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>The files; null if the program changed them meanwhile.</returns>
+    /// <returns>The files; null if the program had not finished one, or changed them meanwhile.</returns>
     internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool rereadsAll, CancellationToken cancellationToken)
     {
         using ContentPins.Scope use = store.BeginPinScope();
         SortedDictionary<string, FoundFile> found = Find();
+
+        // A writer that opens a file after this check changes its status, which the second listing shows.
+        string root = FileCalls.RealPath(workspace.Root) ?? workspace.Root;
+        if (UnfinishedWrites.FindIn(workspace.Root).Select(name => Path.Combine(root, name))
+            .Intersect(found.Values.Select(file => file.Path)).Any())
+        {
+            return null;
+        }
+
         Dictionary<string, (FileStat Facts, OutputFile File)> stored = [];
         foreach ((string path, FoundFile file) in found)
         {

@@ -14,7 +14,7 @@ namespace Swarm.Agent.Storage.Workspaces;
 internal sealed class Workspace
 {
     /// <summary>The subfolder that stands for the campaign's folder.</summary>
-    private const string View = "view";
+    internal const string View = "view";
 
     /// <summary>The subfolder for outputs that are published at the agent's root.</summary>
     private const string Out = "out";
