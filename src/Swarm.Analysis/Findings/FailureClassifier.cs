@@ -36,7 +36,7 @@ internal static class FailureClassifier
             (ErrorCode.OutputRejected, _) => FailureRule.RejectedOutput,
             (ErrorCode.InputMissing, _) or (ErrorCode.BadReference, StatusCause.MissingInput) =>
                 FailureRule.MissingInput,
-            (ErrorCode.BadReference, StatusCause.ChangedInput) => FailureRule.ChangedInput,
+            (_, StatusCause.ChangedInput) => FailureRule.ChangedInput,
             (ErrorCode.BadReference, _) => FailureRule.BadReference,
             (ErrorCode.ChecksumMismatch, _) => FailureRule.Checksum,
             (ErrorCode.TransferFailed, _) => FailureRule.Transfer,

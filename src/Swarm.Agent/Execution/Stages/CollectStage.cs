@@ -36,7 +36,12 @@ internal sealed class CollectStage(AttemptScope attempt)
         };
     }
 
-    /// <summary>The path of a read-only input that changed during the run; null if there is none.</summary>
+    /// <summary>
+    /// Checks the inputs that were read in place. An activity that starts at most once cannot run again, so it keeps
+    /// its outputs.
+    /// </summary>
+    /// <returns>The warning of such an activity about a changed input; null if there is none.</returns>
+    /// <exception cref="SwarmException">An input has changed, so that another attempt has to follow.</exception>
     /// <exception cref="StagingEndedException">A user's file has changed since the campaign first read it.</exception>
     internal async ValueTask<string?> FindChangedInputAsync(ProgramResult ran, CancellationToken cancellationToken)
     {
@@ -45,8 +50,31 @@ internal sealed class CollectStage(AttemptScope attempt)
             return null;
         }
 
-        InputPlanner planner = Services.Fabric.PlannerFor(attempt.Order, attempt.Pins, TransferTracker.Silent());
-        return await InputVersions.FindChangedAsync(attempt.Spec, ran.Staged.Inputs.Plans, planner, cancellationToken);
+        if (!attempt.Spec.StartsOnce)
+        {
+            InputPlanner planner = Services.Fabric.PlannerFor(attempt.Order, attempt.Pins, TransferTracker.Silent());
+            await InputVersions.RequireUserFilesUnchangedAsync(attempt.Spec, planner, cancellationToken);
+        }
+
+        if (InputVersions.FindChanged(attempt.Spec, ran.Staged.Inputs.Plans) is not { } path)
+        {
+            return null;
+        }
+
+        string problem =
+            $"its input '{Printable.Of(path, MaxPathLength)}' changed while it ran, so it may have read two versions";
+        if (attempt.Spec.StartsOnce)
+        {
+            return $"{problem}; its outputs were kept, because it starts at most once";
+        }
+
+        // A trigger's campaign must read the version that fired it.
+        await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
+        attempt.Workspace.DiscardElements();
+        throw new SwarmException(ErrorCode.ChecksumMismatch, problem)
+        {
+            Facts = StatusFacts.Of(StatusCause.ChangedInput),
+        };
     }
 
     /// <param name="changedInput">The result of <see cref="FindChangedInputAsync"/>.</param>
@@ -88,12 +116,9 @@ internal sealed class CollectStage(AttemptScope attempt)
 
         // Without digests, no later run reuses the result.
         (Digest? reuseKey, Provenance? provenance) = changedInput is null ? ReuseOf(ran) : default;
-        string inputWarning = changedInput is null ? ""
-            : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
-                + "versions; --resume runs it again";
         string[] warnings =
         [
-            ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings,
+            ran.PluginWarning, ran.ProcessWarning, changedInput ?? "", sharingWarning, .. ran.Staged.Inputs.Warnings,
             linkWarning,
         ];
         return new CollectedOutputs(files, recorded!, reuseKey, provenance, warnings, start)

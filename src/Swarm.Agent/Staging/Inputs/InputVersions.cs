@@ -37,20 +37,10 @@ internal static class InputVersions
         }
     }
 
-    /// <summary>
-    /// Checks the inputs that a program has read without a copy, once it has ended. Their digests were taken before.
-    /// </summary>
-    /// <param name="spec">The activity.</param>
-    /// <param name="plans">The files of each input as they were staged; none for a job that was reattached.</param>
-    /// <param name="planner">Lists a user's files again.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
-    /// <returns>The path of a file that has changed in an input marked as read-only; null if there is none.</returns>
-    /// <exception cref="StagingEndedException">A user's file has changed.</exception>
-    internal static async Task<string?> FindChangedAsync(
-        ActivitySpec spec,
-        IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
-        InputPlanner planner,
-        CancellationToken cancellationToken)
+    /// <summary>Lists the user's files again that a program has read in place, once it has ended.</summary>
+    /// <exception cref="StagingEndedException">One has changed.</exception>
+    internal static async Task RequireUserFilesUnchangedAsync(
+        ActivitySpec spec, InputPlanner planner, CancellationToken cancellationToken)
     {
         foreach (ActivityInput input in spec.Environment.ContainsKey(UserPaths.InPlaceVariable) ? spec.Inputs : [])
         {
@@ -59,10 +49,14 @@ internal static class InputVersions
                 await planner.PlanAsync(input, cancellationToken);
             }
         }
-
-        return plans.Where((_, i) => spec.Inputs[i].IsReadOnly).SelectMany(plan => plan)
-            .FirstOrDefault(file => file.LocalPath is not null && !file.IsSourceUnchanged())?.LocalPath;
     }
+
+    /// <summary>The path of a file that has changed in an input marked as read-only; null if there is none.</summary>
+    /// <param name="spec">The activity.</param>
+    /// <param name="plans">The files of each input as they were staged; none for a job that was reattached.</param>
+    internal static string? FindChanged(ActivitySpec spec, IReadOnlyList<IReadOnlyList<PlannedFile>> plans) =>
+        plans.Where((_, i) => spec.Inputs[i].IsReadOnly).SelectMany(plan => plan)
+            .FirstOrDefault(file => file.LocalPath is not null && !file.IsSourceUnchanged())?.LocalPath;
 
     private static string DigestOf(IEnumerable<string> texts) =>
         Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', texts.Order(StringComparer.Ordinal)))).ToString();
