@@ -188,7 +188,7 @@ public sealed class GuardedMover : IDataMover
         return failure is SwarmException { Code: not ErrorCode.None } known && Enum.IsDefined(known.Code)
             ? new SwarmException(known.Code, message) { Outage = known.Outage, Facts = known.Facts }
             : new SwarmException(
-                ErrorCode.TransferFailed,
+                failure is NotSupportedException ? ErrorCode.CannotStart : ErrorCode.TransferFailed,
                 (remote is null ? "" : $"'{Printable.Of(remote.Redacted)}': ")
                 + $"mover '{Name}' failed: {failure.GetType().Name}: {Printable.Of(message, MaxMessageLength)}");
     }

@@ -30,7 +30,8 @@ public sealed class DataHandle
     /// <summary>
     /// Downloads the data. A single file is saved as <paramref name="path"/>, or into it if that is a folder; a folder
     /// or several files are saved below <paramref name="path"/>. A file gets its final name only once it is complete
-    /// and verified.
+    /// and verified. A file in its way is moved to <c>.swarm-old</c> beside it, with a warning on standard error,
+    /// unless it is an unchanged earlier download.
     /// </summary>
     /// <param name="path">The file or folder to write.</param>
     /// <param name="cancellationToken">Cancels the download and removes partial files.</param>

@@ -631,7 +631,8 @@ public sealed class SwarmClient : IDisposable
         };
     }
 
-    private static void Warn(IEnumerable<string> warnings)
+    /// <summary>Prints warnings on standard error.</summary>
+    internal static void Warn(IEnumerable<string> warnings)
     {
         foreach (string warning in warnings)
         {

@@ -24,7 +24,7 @@ internal sealed class StagingServices(
 
     internal OutputCollector Collector { get; } = new(fabric.Store, format, fabric.Guard, time);
 
-    internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic, fabric.Servers);
+    internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic, fabric.Servers, fabric.Owners);
 
     /// <summary>The results that wait for a server or for disk space.</summary>
     internal WaitingResults Waiting { get; } = new(time);
@@ -33,7 +33,7 @@ internal sealed class StagingServices(
     internal bool HasWaits => format.HasWaits;
 
     internal OutputPublisher Publisher { get; } =
-        new(fabric.Store, new PublicationRights(fabric.Access, fabric.Guard, fabric.Owners, fabric.Colleagues));
+        new(fabric.Store, new(fabric.Access, fabric.Guard, fabric.Owners, fabric.Colleagues), fabric.Owners);
 
     internal EarlierModes EarlierModes =>
         field ??= new(fabric.Store, fabric.Owners, fabric.EarlierOwners, fabric.Colleagues, Publisher.Gate, time);

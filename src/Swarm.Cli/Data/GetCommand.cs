@@ -34,7 +34,7 @@ internal static class GetCommand
         };
         Option<bool> leftovers = new("--leftovers")
         {
-            Description = "Instead of outputs, fetch the undeclared files that a warning has named",
+            Description = "Instead of outputs, fetch the undeclared files of steps, and the files of failed attempts",
         };
         Argument<string> destination = new("DEST")
         {
@@ -65,7 +65,8 @@ internal static class GetCommand
         CampaignSummary? summary = DataArgument.CampaignOf(options.Reference) is { } campaign
             ? await client.SummaryOfAsync(campaign, cancellationToken) : null;
         IReadOnlyList<string> written = summary is null
-            ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
+            ? await new Download(client, options.Reference) { Warn = context.Terminal.Warn }
+                .SaveAsync(options.Destination, cancellationToken)
             : options.IsFlat ? await SaveFlatAsync(client, summary.Id, options.Destination, context, cancellationToken)
             : await new ResultDownload(client, options.Destination, context.Terminal.Warn)
                 .SaveAsync(summary.Id, options.Scope, cancellationToken);
@@ -108,6 +109,7 @@ internal static class GetCommand
 
         LeftoverDownload download = new(client, options.Destination);
         await download.RunAsync(names[0], names.ElementAtOrDefault(1) ?? "", cancellationToken);
+        context.Terminal.Warn(download.Warnings);
         context.Terminal.Warn(download.Missing.Distinct().GroupBy(one => one.Problem, one => one.Activity).Select(
             same => $"leftovers of '{Printable.Of(same.First(), 60)}'"
                 + (same.Count() > 1 ? $" and {same.Count() - 1} more" : "")

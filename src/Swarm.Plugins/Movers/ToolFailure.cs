@@ -43,6 +43,7 @@ internal static class ToolFailure
         ("Network is unreachable", ErrorCode.PeerUnreachable, "the host cannot be reached from here"),
         ("No such file or directory", ErrorCode.InputMissing, "check that the path exists"),
         ("not found.", ErrorCode.InputMissing, "check that the path exists"),
+        ("\" not found", ErrorCode.InputMissing, "check that the path exists"),
         ("Permission denied", ErrorCode.PeerRefused, "the remote user lacks permission"),
         ("No space left on device", ErrorCode.TransferFailed, FullDisk),
         ("Disk quota exceeded", ErrorCode.TransferFailed, FullDisk),
@@ -51,6 +52,7 @@ internal static class ToolFailure
         ("write remote", ErrorCode.TransferFailed, FullDisk),
         ("Couldn't write to remote file", ErrorCode.TransferFailed, FullDisk),
         ("read only", ErrorCode.PeerRefused, "this rsync module is read-only"),
+        ("write only", ErrorCode.PeerRefused, "this rsync module is write-only"),
         (DaemonBusy, ErrorCode.PeerUnreachable, "the rsync daemon is busy"),
     ];
 

@@ -128,7 +128,8 @@ internal sealed record DispatchRecord
 
     private static string FileOf(string campaign) => Path.Combine(Folder, $"{Path.GetFileName(campaign)}.json");
 
-    private static DirectoryInfo CreatePrivate(string folder) =>
+    /// <summary>Creates a folder that only its owner may enter.</summary>
+    internal static DirectoryInfo CreatePrivate(string folder) =>
         OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, OwnerOnly);
 
     /// <summary>A saved result.</summary>

@@ -29,9 +29,16 @@ internal sealed class Download(SwarmClient client, string reference)
     internal Func<OutputFile, Task<bool>>? IsPresent { get; init; }
 
     /// <summary>
-    /// Is called with the downloaded files before they replace anything, and with the kept ones; null for no call.
+    /// Makes room in a results folder. It is called with the downloaded files before they replace anything, and with
+    /// the kept ones. If it is null, <see cref="Saved"/> makes room.
     /// </summary>
     internal Func<IEnumerable<OutputFile>, IEnumerable<OutputFile>, Task>? Admit { get; init; }
+
+    /// <summary>Keeps the files that are in the way outside a results folder.</summary>
+    internal SavedFiles Saved { get; init; } = new();
+
+    /// <summary>Receives the warnings of <see cref="SaveIntoAsync"/> and of saving as a path.</summary>
+    internal Action<IEnumerable<string>> Warn { get; init; } = SwarmClient.Warn;
 
     /// <summary>Whether no holder delivers the data, be it lost before the transfer or during it.</summary>
     internal static bool IsUnavailable(SwarmException failure) =>
@@ -70,6 +77,10 @@ internal sealed class Download(SwarmClient client, string reference)
             throw new SwarmException(
                 lost.Code, $"'{Printable.Of(reference)}' cannot be fetched ({lost.Message}){remedy}", lost);
         }
+        finally
+        {
+            Warn(Saved.Warnings);
+        }
     }
 
     /// <summary>The result that the reference names, if it names one and that is missing.</summary>
@@ -96,9 +107,18 @@ internal sealed class Download(SwarmClient client, string reference)
     }
 
     /// <summary>See <see cref="DataHandle.SaveIntoAsync"/>.</summary>
-    internal async Task<IReadOnlyList<string>> SaveIntoAsync(string folder, CancellationToken cancellationToken) =>
-        await SaveAllAsync(await LocateAsync(cancellationToken).ConfigureAwait(false), folder, cancellationToken)
-            .ConfigureAwait(false);
+    internal async Task<IReadOnlyList<string>> SaveIntoAsync(string folder, CancellationToken cancellationToken)
+    {
+        try
+        {
+            DataPlaces places = await LocateAsync(cancellationToken).ConfigureAwait(false);
+            return await SaveAllAsync(places, folder, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Warn(Saved.Warnings);
+        }
+    }
 
     /// <summary>Resolves an untrusted path below the folder, which it must not escape.</summary>
     private static string Below(string folder, string path) => Path.Combine(folder, RefPath.Normalize(path, path));
@@ -255,7 +275,9 @@ internal sealed class Download(SwarmClient client, string reference)
             Part[] complete = [.. wanted.Where(part => part.IsComplete)];
             IEnumerable<OutputFile> kept = batch.Where(part => part is { IsKept: true, IsSaved: true })
                 .Select(part => part.File);
-            await (Admit?.Invoke(complete.Select(part => part.File), kept) ?? Task.CompletedTask).ConfigureAwait(false);
+            Task admission = Admit?.Invoke(complete.Select(part => part.File), kept)
+                ?? Saved.AdmitAsync([.. complete.Select(part => (part.Target, part.File.Digest))], cancellationToken);
+            await admission.ConfigureAwait(false);
             foreach (Part part in complete)
             {
                 File.Move(part.Temporary!, part.Target, overwrite: true);

@@ -15,9 +15,7 @@ internal static class FileContent
                 return false;
             }
 
-            // A pipe has no length either, and opening it would block.
-            Digest digest = file.Length == 0
-                ? Digest.Of([]) : await DigestOfAsync(file, cancellationToken).ConfigureAwait(false);
+            Digest digest = await DigestOfAsync(file, cancellationToken).ConfigureAwait(false);
             return outputs.Any(one => one.Digest == digest);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
@@ -28,6 +26,12 @@ internal static class FileContent
 
     internal static async Task<Digest> DigestOfAsync(FileInfo file, CancellationToken cancellationToken)
     {
+        // A pipe has no length either, and opening it would block.
+        if (file.Length == 0)
+        {
+            return Digest.Of([]);
+        }
+
         using FileStream content = file.OpenRead();
         using DigestBuilder digest = new();
         byte[] buffer = new byte[Math.Clamp(content.Length, 1, 1 << 17)];

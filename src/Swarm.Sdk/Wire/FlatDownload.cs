@@ -23,6 +23,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
     private readonly ResultFolder _files = new(folder, campaign);
+    private readonly SavedFiles _outside = new();
     private IEnumerable<string> _stale = [];
     private FolderUpdate? _update;
 
@@ -92,6 +93,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         [
             .. await NameOthersAsync([.. saved], cancellationToken).ConfigureAwait(false),
             .. _guards.Values.SelectMany(guard => guard.Warnings),
+            .. _outside.Warnings,
         ];
         foreach (InputGuard guard in _guards.Values)
         {
@@ -186,14 +188,15 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             foreach ((string root, DataPlaces part, IEnumerable<string> names) in Split(activity, places))
             {
                 string target = Claim(activity, root, part);
+                bool isRecorded = _update is not null && InFolder(target, part.Files).Count() == part.Files.Count;
                 Download download = new(client, reference)
                 {
                     MayWrite = (path, file) => GuardOf(root).MayWriteAsync(activity, path, file, cancellationToken),
                     IsPresent = file => _update is not null && InFolder(target, [file]).FirstOrDefault() is { } placed
                         ? _update.IsPresentAsync(placed, cancellationToken) : Task.FromResult(false),
-                    Admit = (made, kept) => _update?.AdmitAsync(
-                        InFolder(target, made), InFolder(target, kept), activity, 0, cancellationToken)
-                        ?? Task.CompletedTask,
+                    Admit = !isRecorded ? null : (made, kept) => _update!.AdmitAsync(
+                        InFolder(target, made), InFolder(target, kept), activity, 0, cancellationToken),
+                    Saved = _outside,
                 };
                 IReadOnlyList<string> paths =
                     await download.SaveAllAsync(part, target, cancellationToken).ConfigureAwait(false);

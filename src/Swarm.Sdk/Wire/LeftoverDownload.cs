@@ -8,6 +8,11 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
     private const UnixFileMode OwnerUses = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int Permissions = 0x1ff;
 
+    private readonly SavedFiles _files = new();
+
+    /// <inheritdoc cref="SavedFiles.Warnings"/>
+    internal IEnumerable<string> Warnings => _files.Warnings;
+
     /// <summary>The full paths of the saved files.</summary>
     internal List<string> Saved { get; } = [];
 
@@ -29,7 +34,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
             {
                 if (chunk.Content.IsEmpty)
                 {
-                    await EndAsync(part).ConfigureAwait(false);
+                    await EndAsync(part, cancellationToken).ConfigureAwait(false);
                     part = null;
                     part = Begin(chunk);
                 }
@@ -39,7 +44,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
                 }
             }
 
-            await EndAsync(part).ConfigureAwait(false);
+            await EndAsync(part, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -78,7 +83,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
         return new Part(chunk, target, new FileStream(PartFiles.For(target, Environment.ProcessId), options));
     }
 
-    private async Task EndAsync(Part? part)
+    private async Task EndAsync(Part? part, CancellationToken cancellationToken)
     {
         if (part is null)
         {
@@ -89,6 +94,9 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
         await part.Stream.DisposeAsync().ConfigureAwait(false);
         if (isWhole)
         {
+            Digest content =
+                await FileContent.DigestOfAsync(new(part.Stream.Name), cancellationToken).ConfigureAwait(false);
+            await _files.AdmitAsync([(part.Target, content)], cancellationToken).ConfigureAwait(false);
             File.Move(part.Stream.Name, part.Target, overwrite: true);
             Saved.Add(part.Target);
         }

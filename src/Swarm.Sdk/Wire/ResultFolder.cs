@@ -8,7 +8,7 @@ namespace Swarm.Sdk.Wire;
 internal sealed class ResultFolder(string root, string campaign)
 {
     /// <summary>The folder with what was set aside. It is hidden, so that a glob does not find it.</summary>
-    internal const string Old = ".swarm-old";
+    internal const string Old = KeptFiles.Folder;
 
     private const string ListFile = "other-files.txt";
 

@@ -188,7 +188,7 @@ public sealed class DestinationTests
             OutputManifest made =
                 await swarm[agent].QueryAsync(core => core.Queries.Find(graph.Id)!.Activity(0).Outputs!);
             return await swarm[agent].Get<TriggerOverwrites>()
-                .ReportAsync(Orders.Of(graph, "up"), made, new(new(), ""), default);
+                .ReportAsync(Orders.Of(graph, "up"), made, new(new(), "", null!), default);
         }
 
         Assert.Empty(await WarningOf("alpha", "echo 1 > a"));

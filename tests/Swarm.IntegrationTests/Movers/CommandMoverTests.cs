@@ -189,6 +189,15 @@ public sealed class CommandMoverTests : TestWithPrograms
 
     private static Task<SwarmException> FailureOf(Task call) => Assert.ThrowsAsync<SwarmException>(() => call);
 
+    [RequiresTool(RequiresToolAttribute.Rclone)]
+    public async Task An_upload_keeps_the_files_that_no_campaign_has_sent()
+    {
+        await using StorageHost host = await StorageHost.StartAsync("dav");
+        await using TestNet net = new() { ExtraMovers = { await MoverAsync(host.Options, "dav") } };
+
+        await KeptUploadTests.CheckAsync(net.Add("alpha"), $"{host.Data}/out", host.Ref("out"), others: 1);
+    }
+
     private async Task<IDataMover> MoverAsync(MoverOptions options, string scheme, int stallSeconds = 30)
     {
         MoverTools tools = new(_runner, TimeSpan.FromSeconds(stallSeconds), TimeProvider.System);

@@ -14,7 +14,7 @@ internal sealed class RsyncHost : IAsyncDisposable
 
     internal string PasswordFile => _folder.Below("password");
 
-    internal static async Task<RsyncHost> StartAsync()
+    internal static async Task<RsyncHost> StartAsync(params string[] settings)
     {
         RsyncHost host = new();
         Directory.CreateDirectory(host.Data);
@@ -23,6 +23,7 @@ internal sealed class RsyncHost : IAsyncDisposable
             $"port = {host.Port}", "address = 127.0.0.1", "use chroot = no", $"log file = {host._folder.Below("log")}",
             "[data]", $"path = {host.Data}", "read only = no", "auth users = swarm",
             $"secrets file = {host._folder.Below("secrets")}",
+            .. settings,
             .. Environment.IsPrivilegedProcess ? new[] { "uid = root", "gid = root" } : [],
         ];
         host._folder.Write("rsyncd.conf", string.Join('\n', lines));

@@ -61,6 +61,12 @@ public sealed class S3MoverTests : TestWithPrograms
         Assert.Equal(ErrorCode.NotAllowed, (await site.Fail(Use("s3://data2/set", "true").By("ann"))).Code);
         Assert.Equal(ErrorCode.BadReference, (await site.Fail(Use("s3://data/none", "true").By("ann"))).Code);
 
+        // An object that no campaign has sent is kept.
+        ActivityOutcome over = await site.Start(
+            Orders.Single(Orders.Sh("make", "echo 1 > empty", "s3://data/set/empty")).By("ann"));
+        RemoteFile kept = Assert.Single(await mover.ListAsync("s3://data/set/.swarm-old/"));
+        Assert.Contains(kept.Path, Assert.IsType<ActivityOutcome.Succeeded>(over).Warning);
+
         // A listing has more than one page.
         Directory.CreateDirectory(_files.Below("many"));
         RemoteFile[] many = [.. Enumerable.Range(0, 1003).Select(i => new RemoteFile($"{i}", -1))];

@@ -36,7 +36,7 @@ public sealed class PublishingTests : IAsyncLifetime
 
         Directory.Delete(Path.Combine(_site.Root, "shelf/b"), recursive: true);
         await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
-        Assert.Equal(["a=1", "b=2"], Shelf());
+        Assert.Equal([$".swarm-old/{graph.Id}/a=old", "a=1", "b=2"], Shelf());
     }
 
     [Fact]
@@ -68,12 +68,65 @@ public sealed class PublishingTests : IAsyncLifetime
         _site.Write("shelf/a", "old");
         RunOrder order = Orders.Single(Shelving("make", "echo 1 > a; mkdir d; echo 2 > d/b"));
         await _site.Start(order);
-        Assert.Equal(["a=1", "d/b=2"], Shelf());
+        Assert.Equal([$".swarm-old/{order.Activity.Campaign}/a=old", "a=1", "d/b=2"], Shelf());
 
         await RejectAsync(order);
 
         Assert.Equal(["a=old"], Shelf());
-        Assert.False(_site.Has("shelf/d"));
+        Assert.False(_site.Has("shelf/d") || _site.Has("shelf/.swarm-old"));
+    }
+
+    [Fact]
+    public async Task Only_a_file_that_is_as_a_campaign_published_it_is_replaced()
+    {
+        await _site.Succeed(Orders.Single(Shelving("make", "echo 1 > a; echo 2 > edited")));
+        File.SetUnixFileMode(Path.Combine(_site.Root, "shelf/edited"), Private | UnixFileMode.UserWrite);
+        _site.Write("shelf/edited", "3\n");
+        _site.Write("shelf/own", "by hand");
+        File.CreateSymbolicLink(Path.Combine(_site.Root, "shelf/link"), _site.WriteOutside("target", "linked"));
+        RunOrder order = Orders.Single(Shelving("make", "echo new | tee a edited own link"));
+
+        ActivityOutcome outcome = await _site.Start(order);
+        _site.Runner.Publish(order.Activity, order.Attempt);
+        await _site.WaitUntilIdleAsync();
+
+        string old = $".swarm-old/{order.Activity.Campaign}";
+        Assert.Equal(
+            [
+                $"{old}/edited=3", $"{old}/link=linked", $"{old}/own=by hand", "a=new", "edited=new", "link=new",
+                "own=new",
+            ],
+            Shelf());
+        Assert.Contains($"shelf/{old}/own'", Assert.IsType<ActivityOutcome.Succeeded>(outcome).Warning);
+    }
+
+    [Fact]
+    public async Task An_edited_output_in_the_campaigns_folder_is_kept_when_it_is_made_again()
+    {
+        CampaignGraph graph = Orders.Graph([], Orders.Sh("make", "echo $SWARM_ATTEMPT | tee a b", "a", "b"));
+        string folder = $"campaigns/{graph.Id}/make";
+        await _site.Succeed(Orders.Of(graph, "make"));
+        File.Delete(Path.Combine(_site.Root, folder, "b"));
+        _site.Write($"{folder}/b", "corrected");
+
+        await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
+
+        Assert.Equal("corrected", _site.Read($"{folder}/.swarm-old/{graph.Id}/b"));
+        Assert.False(_site.Has($"{folder}/.swarm-old/{graph.Id}/a"));
+    }
+
+    [Fact]
+    public async Task A_later_attempt_names_the_file_that_an_unreported_one_has_kept()
+    {
+        _site.Write("shelf/a", "by hand");
+        CampaignGraph graph = Orders.Graph([], Shelving("make", "echo $SWARM_ATTEMPT > a"));
+        await _site.Start(Orders.Of(graph, "make"));
+
+        ActivityOutcome outcome = await _site.Start(Orders.Of(graph, "make", attempt: 2));
+        await RejectAsync(Orders.Of(graph, "make"));
+
+        Assert.Equal([$".swarm-old/{graph.Id}/a=by hand", "a=2"], Shelf());
+        Assert.Contains($".swarm-old/{graph.Id}/a'", Assert.IsType<ActivityOutcome.Succeeded>(outcome).Warning);
     }
 
     [Fact]

@@ -13,6 +13,12 @@ namespace Swarm.Agent.Execution.Stages;
 /// </summary>
 internal sealed class PublishStage(AttemptScope attempt)
 {
+    // The new URLs of the files that were in the way of its uploads.
+    private readonly HashSet<string> _kept = [];
+
+    /// <summary>The warning about the files that its uploads have set aside; empty for none.</summary>
+    internal string KeptWarning => KeptFiles.WarningOf(_kept);
+
     private AttemptServices Services => attempt.Services;
 
     private bool HasDestinations => DestinationIndex.DestinationsOf(attempt.Spec).Any()
@@ -43,7 +49,8 @@ internal sealed class PublishStage(AttemptScope attempt)
         attempt.Meter.AddKeeping(outputs.Started);
         ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
             new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
-        succeeded = LeftoverKeeper.AddTo(succeeded, outputs.Leftovers).WithWarning(CheckOutputFolder(outputs.Files));
+        succeeded = LeftoverKeeper.AddTo(succeeded, outputs.Leftovers).WithWarning(CheckOutputFolder(outputs.Files))
+            .WithWarning(KeptWarning);
         succeeded = outputs.HasPrinted
             ? succeeded with { Facts = succeeded.Facts with { HasPrinted = true } } : succeeded;
         return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
@@ -74,6 +81,7 @@ internal sealed class PublishStage(AttemptScope attempt)
                 async () => publication = await Services.Staging.Publisher.PublishAsync(
                     result.Items, attempt.Workspace.Root, attempt.Order, firing, cancellationToken),
                 cancellationToken);
+            succeeded = succeeded.WithWarning(KeptFiles.WarningOf(publication?.Kept ?? []));
             if (Services.Destinations is { } guard && publication is not null)
             {
                 await guard.CheckReplacedAsync(attempt.Order, succeeded.Outputs, publication, cancellationToken);
@@ -108,7 +116,7 @@ internal sealed class PublishStage(AttemptScope attempt)
 
         HashSet<DataRef> sent = [];
         async Task SendAsync() => await Services.Staging.Sender.SendAsync(
-            attempt.Workspace, await ClaimAsync(manifest, cancellationToken), sent, cancellationToken);
+            attempt.Workspace, await ClaimAsync(manifest, cancellationToken), sent, _kept, cancellationToken);
         try
         {
             await WhileHeldAsync(manifest, SendAsync, cancellationToken);

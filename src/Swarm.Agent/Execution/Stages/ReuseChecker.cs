@@ -39,6 +39,7 @@ internal sealed class ReuseChecker(
         long start = time.GetTimestamp();
         TransferTracker transfers = attempt.TrackTransfers();
         ResolvedEnvironment environment = ResolvedEnvironment.None;
+        PublishStage publish = new(attempt);
         RecordedOutputs? adopted = null;
         Outage? outage = null;
         string? reason;
@@ -48,7 +49,8 @@ internal sealed class ReuseChecker(
                 attempt.Order, attempt.Pins, _ => attempt.ReportStagingAsync(""), cancellationToken);
             reason = await CheckOwnerAndHostAsync(attempt.Spec, candidate, environment, cancellationToken)
                 ?? await FindChangedInputAsync(attempt, candidate, transfers, cancellationToken);
-            adopted = reason is null ? await AdoptAsync(attempt, candidate, transfers, cancellationToken) : null;
+            adopted = reason is null
+                ? await AdoptAsync(attempt, publish, candidate, transfers, cancellationToken) : null;
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
@@ -77,7 +79,8 @@ internal sealed class ReuseChecker(
 
         // The log has its value already.
         OutputManifest outputs = candidate.Outputs.WithoutContent();
-        return new AttemptResult(new ActivityOutcome.Succeeded(outputs, figures)) { Items = adopted.Items };
+        ActivityOutcome.Succeeded reused = new(outputs, figures);
+        return new AttemptResult(reused.WithWarning(publish.KeptWarning)) { Items = adopted.Items };
     }
 
     private async Task<string?> CheckOwnerAndHostAsync(
@@ -159,7 +162,11 @@ internal sealed class ReuseChecker(
 
     // Returns null if no agent holds the outputs.
     private async Task<RecordedOutputs?> AdoptAsync(
-        AttemptScope attempt, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
+        AttemptScope attempt,
+        PublishStage publish,
+        ReuseCandidate candidate,
+        TransferTracker transfers,
+        CancellationToken cancellationToken)
     {
         RunOrder order = attempt.Order;
         RecordedOutputs adopted = RecordedOutputs.None;
@@ -180,7 +187,7 @@ internal sealed class ReuseChecker(
             attempt.Workspace.Create();
             adopted = await attempt.RecordAsync(new StoredOutputs(files), cancellationToken);
             await PlaceUploadsAsync(attempt, files, fabric.Store, cancellationToken);
-            await new PublishStage(attempt).UploadAsync(candidate.Outputs, cancellationToken);
+            await publish.UploadAsync(candidate.Outputs, cancellationToken);
         }
 
         // The logs of the run that made the outputs, if it ran here.

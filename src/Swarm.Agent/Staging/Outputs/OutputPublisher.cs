@@ -11,7 +11,7 @@ namespace Swarm.Agent.Staging.Outputs;
 /// Publishes stored outputs at their user-visible paths, before the attempt's result is reported. It first prepares all
 /// files under temporary names and then renames them, so each file, and each new folder, appears atomically.
 /// </summary>
-internal sealed class OutputPublisher(DiskContentStore store, PublicationRights rights)
+internal sealed class OutputPublisher(DiskContentStore store, PublicationRights rights, FileOwners owners)
 {
     private const int MaxReasonLength = 300;
 
@@ -23,6 +23,8 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
     internal Lock Gate => _pending.Gate;
 
     private string Root => store.Folders.Root;
+
+    private string RealRoot => field ??= FileCalls.RealPath(Root) ?? Root;
 
     /// <summary>Fails an attempt before its program runs if a destination is already known to be unusable.</summary>
     /// <exception cref="SwarmException">A path escapes the root, or its folder may not be written.</exception>
@@ -43,7 +45,7 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             }
 
             string real = FileCalls.RealPath(path) ?? path;
-            if (!RefPath.IsWithin(real, FileCalls.RealPath(Root) ?? Root))
+            if (!RefPath.IsWithin(real, RealRoot))
             {
                 throw new SwarmException(
                     ErrorCode.BadReference,
@@ -83,7 +85,8 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         FiringFiles? firing,
         CancellationToken cancellationToken)
     {
-        Publication publication = new(_pending, runFolder);
+        ReplaceableFiles replaceable = new(store, owners);
+        Publication publication = new(_pending, runFolder, replaceable);
         List<PreparedOutput> prepared = [];
         PreparedFolders folders = new(Root);
         string current = "";
@@ -104,7 +107,9 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
             await PrepareFilesAsync(prepared, order, failed => current = failed, cancellationToken);
             Dictionary<string, FileStat> links = await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
+            superseded.RemoveAll(path => !replaceable.Contains(Path.GetRelativePath(RealRoot, path), path));
             YieldToNewer(prepared, firing, publication);
+            Examine(prepared, order, replaceable, publication);
             rights.Record(order, prepared, firing);
             lock (_pending.Gate)
             {
@@ -302,11 +307,11 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
         }
 
         // Files in the activity's own folder have no claims. Those that are read-only links came from the store.
-        string own = Path.Combine(Root, PathClaims.OwnFolderOf(order));
+        string own = Path.Combine(RealRoot, PathClaims.OwnFolderOf(order));
         EnumerationOptions all = new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         foreach (string path in Directory.Exists(own) ? Directory.GetFiles(own, "*", all) : [])
         {
-            string target = Path.GetRelativePath(Root, path);
+            string target = Path.GetRelativePath(RealRoot, path);
             if (!made.Contains(target) && !claims.ContainsKey(target) && !AgentFolders.IsOwn(target)
                 && FileCalls.Stat(path, follow: false) is { IsWritable: false, Links: > 1 })
             {
@@ -328,6 +333,25 @@ internal sealed class OutputPublisher(DiskContentStore store, PublicationRights 
                 FileCalls.TryDelete(temporary);
                 file.Temporary = null;
                 publication.Yielded.Add(file.Item.Target);
+            }
+        }
+    }
+
+    // Hashing a file that is in the way may take long, so it precedes the lock.
+    private static void Examine(
+        List<PreparedOutput> prepared, RunOrder? order, ReplaceableFiles replaceable, Publication publication)
+    {
+        foreach (PreparedOutput.Entry file in
+            prepared.Where(output => output.NewFolder is null).SelectMany(output => output.Files))
+        {
+            if (file.Temporary is not null)
+            {
+                _ = replaceable.Contains(file.Item.Target, file.Path);
+            }
+
+            if (order is { Attempt.Number: > 1 } or { IsAdopted: true })
+            {
+                publication.NoteKeptEarlier(file.Path);
             }
         }
     }

@@ -8,7 +8,7 @@ namespace Swarm.Agent.Staging.Outputs;
 /// What one attempt changed at its destinations. It keeps the files that it replaced until the log has decided on the
 /// result, so that a rejected attempt can be taken back.
 /// </summary>
-internal sealed class Publication(PendingFiles pending, string runFolder)
+internal sealed class Publication(PendingFiles pending, string runFolder, ReplaceableFiles replaceable)
 {
     private readonly List<Change> _changes = [];
     private readonly HashSet<string> _seenFolders = new(StringComparer.Ordinal);
@@ -22,6 +22,21 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
 
     /// <summary>The paths below the agent's root at which it left the file of a later firing of its trigger.</summary>
     internal HashSet<string> Yielded { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The new paths of the <see cref="KeptFiles"/> that were in its way.</summary>
+    internal HashSet<string> Kept { get; } = new(StringComparer.Ordinal);
+
+    // A workspace is in a folder named after its campaign.
+    private string Campaign => Path.GetFileName(Path.GetDirectoryName(runFolder))!;
+
+    /// <summary>Notes a file that an interrupted attempt has kept, and has not told the user about.</summary>
+    internal void NoteKeptEarlier(string path)
+    {
+        if (KeptFiles.PlaceOf(path, Campaign) is var place && FileCalls.Stat(place, follow: false) is not null)
+        {
+            Kept.Add(place);
+        }
+    }
 
     /// <summary>Notes which of a folder and its ancestors do not exist yet.</summary>
     internal void NoteNewFolders(string folder)
@@ -59,7 +74,8 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
 
         confined?.RequireWritable(path);
         FileStat? before = FileCalls.Stat(path, follow: false);
-        Apply(path, () => File.Move(temporary, path, overwrite: true));
+        string? kept = replaceable.Contains(target, path) ? null : Keep(path);
+        Apply(path, kept, () => File.Move(temporary, path, overwrite: true));
         if (before is { IsFile: true } file && _changes[^1].Backup is { } backup)
         {
             _replaced[target] = (backup, file.ChangedNanos);
@@ -67,7 +83,7 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     }
 
     /// <summary>Removes a file. The caller holds the gate.</summary>
-    internal void Remove(string path) => Apply(path, () => File.Delete(path));
+    internal void Remove(string path) => Apply(path, null, () => File.Delete(path));
 
     /// <summary>Makes the changes final, because the log has accepted the result.</summary>
     internal void Confirm() => Settle(isWithdrawn: false);
@@ -75,9 +91,9 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     /// <summary>Undoes the changes, except at paths that have changed again since.</summary>
     internal void Withdraw() => Settle(isWithdrawn: true);
 
-    private void Apply(string path, Action change)
+    private void Apply(string path, string? kept, Action change)
     {
-        string? backup = FileCalls.Stat(path, follow: false) is { IsFolder: false } ? SetAside(path) : null;
+        string? backup = kept ?? (FileCalls.Stat(path, follow: false) is { IsFolder: false } ? SetAside(path) : null);
         try
         {
             change();
@@ -92,6 +108,21 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     {
         _changes.Add(new Change(path, backup, link ?? FileCalls.Stat(path, follow: false)));
         pending.Add(path, this);
+    }
+
+    private string Keep(string path)
+    {
+        string place = KeptFiles.FreePlaceOf(path, Campaign, taken => FileCalls.Stat(taken, follow: false) is not null);
+        string folder = Path.GetDirectoryName(path)!;
+        NoteNewFolders(Path.GetDirectoryName(place)!);
+        place = SafePath.Prepare(folder, place[(folder.Length + 1)..]);
+        if (!FileCalls.TryLink(path, place))
+        {
+            File.Move(path, place);
+        }
+
+        Kept.Add(place);
+        return place;
     }
 
     private string SetAside(string path)
@@ -123,7 +154,7 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
                     change.Undo();
                 }
 
-                if (change.Backup is { } backup)
+                if (change.Backup is { } backup && !Kept.Contains(backup))
                 {
                     FileCalls.TryDelete(backup);
                 }

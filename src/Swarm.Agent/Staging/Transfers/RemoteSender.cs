@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Storage.Ownership;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Staging.Transfers;
@@ -8,18 +10,21 @@ namespace Swarm.Agent.Staging.Transfers;
 /// Uploads outputs with external destinations. This precedes reporting the result, so an accepted result implies that
 /// they arrived.
 /// </summary>
-internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic, KnownServers servers)
+internal sealed class RemoteSender(
+    MoverCatalog movers, ILogger logger, TransferLimiter traffic, KnownServers servers, FileOwners owners)
 {
     private const string StatePrefix = "upload-";
 
     /// <summary>Uploads all external outputs of an attempt.</summary>
     /// <param name="superseded">The files to leave out, because a later activity has replaced them.</param>
     /// <param name="sent">The outputs that earlier calls have uploaded. This call adds to them.</param>
+    /// <param name="setAside">Gets the new URLs of the <see cref="KeptFiles"/>.</param>
     /// <exception cref="SwarmException">An upload failed.</exception>
     internal async ValueTask SendAsync(
         Workspace workspace,
         IReadOnlySet<(DataRef Output, string Below)>? superseded,
         HashSet<DataRef> sent,
+        ISet<string> setAside,
         CancellationToken cancellationToken)
     {
         string campaign = workspace.Order.Activity.Campaign.Text;
@@ -51,7 +56,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                 };
                 await servers.CallAsync(
                     KnownServers.NameOf(remote),
-                    () => SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken));
+                    () => SendByAnyAsync(move, workspace, setAside, cancellationToken));
                 sent.Add(remote);
             }
         }
@@ -79,14 +84,22 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
         Executable = item.Executable,
     };
 
-    private async Task SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
+    private async Task SendByAnyAsync(
+        MoveRequest move, Workspace workspace, ISet<string> setAside, CancellationToken cancellationToken)
     {
+        RunOrder order = workspace.Order;
         List<string> reasons = [];
         foreach (IDataMover mover in movers.Sending(move.Remote, move.Files.Count))
         {
             try
             {
-                await mover.ForOwner(owner).SendAsync(move, cancellationToken);
+                UploadGuard guard = new(
+                    mover.ForOwner(MoverCatalog.OwnerOf(order)),
+                    move,
+                    owners,
+                    FileOwner.Of(order.Owner, order.Activity.Campaign),
+                    Path.Combine(workspace.Root, "in-the-way"));
+                await guard.SendAsync(setAside, cancellationToken);
                 return;
             }
             catch (SwarmException missing) when (missing.Code == ErrorCode.CannotStart)

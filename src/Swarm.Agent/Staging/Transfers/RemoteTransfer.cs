@@ -82,7 +82,8 @@ internal sealed class RemoteTransfer(
     {
         try
         {
-            return await mover.ListAsync(location, cancellationToken);
+            IReadOnlyList<RemoteFile> files = await mover.ListAsync(location, cancellationToken);
+            return [.. files.Where(file => !AgentFolders.IsOwn(file.Path))];
         }
         catch (Exception failure) when (failure is IOException or SwarmException { Code: ErrorCode.TransferFailed }
             && DiskFailure.IsNearlyFull(store.Folders.Scratch))

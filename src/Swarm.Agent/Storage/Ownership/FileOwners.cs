@@ -65,7 +65,18 @@ internal sealed class FileOwners(AgentFolders folders)
         }
     }
 
-    /// <summary>Records files by the real paths that they have or are about to get.</summary>
+    /// <summary>Whether this agent has recorded an upload of some content to a URL.</summary>
+    /// <exception cref="IOException">The journal cannot be read.</exception>
+    internal bool HasUploaded(string url, Digest content)
+    {
+        (string journal, Digest key) = Locate(url)!.Value;
+        lock (_gate)
+        {
+            return Load(journal).GetValueOrDefault(key, []).Exists(one => one.Content == content);
+        }
+    }
+
+    /// <summary>Records files by the real paths or URLs that they have or are about to get.</summary>
     /// <exception cref="IOException">A journal cannot be written.</exception>
     internal void Add(IEnumerable<(string RealPath, OwnedFile File)> files)
     {
@@ -100,12 +111,13 @@ internal sealed class FileOwners(AgentFolders folders)
     // The paths are relative, so that the records survive a move of the root.
     private (string Journal, Digest Key)? Locate(string realPath)
     {
-        if (!RefPath.IsWithin(realPath, RealRoot))
+        bool isUrl = !Path.IsPathRooted(realPath);
+        if (!isUrl && !RefPath.IsWithin(realPath, RealRoot))
         {
             return null;
         }
 
-        string path = realPath[RealRoot.Length..];
+        string path = isUrl ? realPath : realPath[RealRoot.Length..];
         string name = DigestOf(Path.GetDirectoryName(path) ?? "").ToString()[..2];
         return (Path.Combine(folders.Owners, name), DigestOf(path));
     }
