@@ -1,8 +1,8 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// Leftovers are the files that a successful activity has made, but not declared as outputs. This class has what
-/// agents, workers, function hosts and clients agree on, and words the warning.
+/// Leftovers are the files that an attempt has made, and that have not become outputs. This class has what agents,
+/// workers, function hosts and clients agree on, and words the warning.
 /// </summary>
 internal static class Leftovers
 {
@@ -21,7 +21,7 @@ internal static class Leftovers
     private const int MaxNameLength = 80;
 
     /// <summary>
-    /// Whether an activity's leftovers may be its work. One that declares outputs has said what it wants to keep.
+    /// Whether an activity's leftovers deserve a warning. One that declares outputs has said what it wants to keep.
     /// </summary>
     internal static bool MatterFor(ActivitySpec activity) =>
         activity.Plugin == FunctionCalls.Plugin || FunctionCalls.IsCall(activity) || EngineProjects.IsProject(activity)

@@ -4,7 +4,7 @@ using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The files that a success leaves without declaring them are named, and can be fetched.</summary>
+/// <summary>The files that an attempt leaves, and that are no outputs, can be fetched.</summary>
 [Collection<ProgramCollection>]
 public sealed class LeftoverTests(SoloSwarm solo)
 {
@@ -63,8 +63,65 @@ public sealed class LeftoverTests(SoloSwarm solo)
                 ["train/weights.bin"] = "w",
                 ["map-7/n.txt"] = "7",
                 ["void/v.txt"] = "v",
+                ["declares/scratch"] = "",
             },
             await FetchAsPrintedAsync(home, result));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_script_with_outputs_and_a_failed_attempt_leave_their_files_without_a_warning()
+    {
+        TestHome home = (await solo.UseAsync()).Home;
+
+        CommandResult result = await RunAsync(home, """
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("quiet");
+            c.Step("fit").Bash($"printf $SWARM_ATTEMPT | tee {Out("fit")} > covariance; test $SWARM_ATTEMPT = 2")
+                .Retry(1);
+            c.Step("shoot").Bash($"printf half > {Out("frame")}").Writes(Out("missing")).AtMostOnce();
+            await c.DispatchAsync();
+            """, "--id", "quiet");
+
+        Assert.DoesNotContain(Warning, result.Output + result.Error);
+        Assert.Contains("--leftovers' fetches", (await home.RunAsync("activity", "show", "quiet/shoot")).Output);
+        Assert.Equal(
+            new()
+            {
+                ["fit.attempt-1/fit"] = "1",
+                ["fit.attempt-1/covariance"] = "1",
+                ["fit/covariance"] = "2",
+                ["shoot/frame"] = "half",
+            },
+            await FetchAsync(home, ["data", "get", "quiet", "quiet", "--leftovers"]));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_download_replaces_an_earlier_one_and_keeps_any_other_file()
+    {
+        TestHome home = (await solo.UseAsync()).Home;
+        (await RunAsync(home, """
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("saved");
+            c.Step("s").Bash($"printf 1 > {Out("one")}; printf 2 > {Out("two")}; printf 3 > left");
+            await c.DispatchAsync();
+            """, "--id", "saved")).AssertSuccess();
+        home.File("saved/x", "by hand");
+        home.File("saved/s/left", "notes");
+
+        CommandResult first = (await home.RunAsync("data", "get", "saved/s/one", "saved/x")).AssertSuccess();
+        CommandResult second = (await home.RunAsync("data", "get", "saved/s/two", "saved/x")).AssertSuccess();
+
+        Assert.Contains("saved/.swarm-old/downloads/x'", first.Error);
+        Assert.DoesNotContain(".swarm-old", second.Error);
+        Assert.Equal(
+            new()
+            {
+                ["x"] = "2",
+                [".swarm-old/downloads/x"] = "by hand",
+                ["s/left"] = "3",
+                ["s/.swarm-old/downloads/left"] = "notes",
+            },
+            await FetchAsync(home, ["data", "get", "saved", "saved", "--leftovers"]));
     }
 
     [RequiresTool("nats-server")]

@@ -70,7 +70,7 @@ internal static class ResultRule
             Micros = warned[0].SinceMicros,
             NextSteps =
             [
-                .. warned.Where(one => one.Facts.AreLeftoversKept).Take(1)
+                .. warned.Where(one => one.Facts is { AreLeftoversKept: true, LeftoverLine: not null }).Take(1)
                     .Select(_ => scope.Step("Fetch those files", Leftovers.FetchArguments(scope.Trace.Id))),
                 scope.ActivityStep("See its command and outputs", "show", warned[0]),
             ],

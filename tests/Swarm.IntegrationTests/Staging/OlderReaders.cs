@@ -14,6 +14,9 @@ internal static class OlderReaders
         // 0.4.0 has no finding for this cause, and reports the exit code with the hint.
         StatusFacts known = outcome.Facts.Cause == StatusCause.ParallelLaunch
             ? outcome.Facts with { Cause = StatusCause.None } : outcome.Facts;
+
+        // It knows only of the leftovers that a warning names.
+        known = known.LeftoverLine is null ? known with { AreLeftoversKept = false } : known;
         Assert.True(
             Conclude(known) == Conclude(outcome.AsRead().Facts),
             $"its facts give {Conclude(known)}, and its text {Conclude(outcome.AsRead().Facts)}: {text}");

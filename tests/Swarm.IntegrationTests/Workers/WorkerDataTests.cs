@@ -34,6 +34,23 @@ public sealed class WorkerDataTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task The_leftovers_of_a_failure_and_of_a_success_come_back_from_a_worker()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        lender.Start(new(await lender.NewTokenAsync()) { Copies = true });
+
+        CampaignId id = await lender.SubmitAsync(
+            Sh("make", "seq 100000 > large; echo 1 > y; test $SWARM_ATTEMPT = 2", "y") with { Retries = 1 });
+
+        Assert.NotNull(await lender.ResultAsync(id, "make/y"));
+        Assert.Equal(
+            ["0.1/large", "0.1/y", "0.2/large"],
+            Directory.GetFiles(lender.Agent.Options.Fabric.Root, "*", SearchOption.AllDirectories)
+                .Select(path => path.Split($"/leftovers/{id}/")).Where(parts => parts.Length == 2)
+                .Select(parts => parts[1]).Order());
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Content_is_sent_once_and_no_program_can_change_the_cache()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();

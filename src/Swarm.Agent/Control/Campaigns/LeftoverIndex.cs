@@ -11,7 +11,10 @@ namespace Swarm.Agent.Control.Campaigns;
 /// </summary>
 internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
 {
-    /// <summary>The changes that ended those attempts, each with the activity's name in this campaign.</summary>
+    /// <summary>
+    /// The changes that ended those attempts, each with the activity's name in this campaign. That of an attempt that
+    /// was followed by another has its number too.
+    /// </summary>
     /// <param name="campaign">A selector of the campaign.</param>
     /// <param name="activity">A selector of one of its activities; empty for all.</param>
     /// <param name="caller">Who asks.</param>
@@ -43,18 +46,19 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
                 from end in ends
                 where end.Agent is not null
                 join one in same on end.Activity equals one.Run.Index
-                select (graph.Activities[one.Index].Name, end));
+                let isLast = watch.LastOf(one.Run) is not { } last || last.Attempt == end.Attempt
+                select (graph.Activities[one.Index].Name + (isLast ? "" : $".attempt-{end.Attempt.Number}"), end));
         }
 
         return kept;
     }
 
-    // A failed project keeps what its finished jobs have made.
+    // Up to 0.5.0, a failed project kept its files without reporting that.
     private CampaignChange[] EndsOf(CampaignGraph graph) =>
     [
-        .. watch.WarningsOf(graph.Id).Where(end => end.Facts.AreLeftoversKept),
-        .. Enumerable.Range(0, graph.Activities.Count).Where(index => EngineProjects.IsProject(graph.Activities[index]))
-            .Select(index => watch.LastOf(new ActivityId(graph.Id, index))).OfType<CampaignChange>()
-            .Where(last => last.State == ActivityState.Failed),
+        .. watch.ChangesOf(graph.Id)
+            .Where(end => end.Facts.AreLeftoversKept || (end is { State: ActivityState.Failed, Activity: >= 0 }
+                && EngineProjects.IsProject(graph.Activities[end.Activity])))
+            .DistinctBy(end => (end.Activity, end.Attempt)),
     ];
 }

@@ -107,7 +107,7 @@ internal static class SummaryMapper
         string[] listed =
         [
             .. kinds.SelectMany(Describe),
-            .. warned.Where(change => change.Facts.AreLeftoversKept).Take(1)
+            .. warned.Where(change => change.Facts is { AreLeftoversKept: true, LeftoverLine: not null }).Take(1)
                 .Select(_ => Leftovers.FetchLine(graph.Id.Text)),
         ];
         return (listed, kinds.Sum(groups => Math.Max(0, groups.Length - MaxWarnings)));

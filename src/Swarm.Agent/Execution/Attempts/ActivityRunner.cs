@@ -402,6 +402,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             outcome = await run.SaveCheckpointAsync(outcome, IsSuspending || _stopToken.IsCancellationRequested);
             outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
+            outcome = run.KeepLeftovers(outcome);
         }
 
         if (outcome is ActivityOutcome.Released)

@@ -23,6 +23,7 @@ internal sealed class AttemptRun(
     private readonly CollectStage _collect = new(attempt);
     private readonly PublishStage _publish = new(attempt);
     private RunStage? _run;
+    private StagedInputs? _inputs;
 
     /// <summary>Runs the attempt.</summary>
     /// <param name="interruption">Cancels staging and the program, but not the storing of outputs.</param>
@@ -42,6 +43,11 @@ internal sealed class AttemptRun(
     /// <inheritdoc cref="RunStage.SaveCheckpointAsync"/>
     internal ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping) =>
         _run is null ? new(outcome) : _run.SaveCheckpointAsync(outcome, isStopping);
+
+    /// <summary>Keeps the files of a failure, and those of an interrupted attempt that may not start again.</summary>
+    internal ActivityOutcome KeepLeftovers(ActivityOutcome outcome) => _inputs is not null
+        && (outcome is ActivityOutcome.Failed || (outcome is ActivityOutcome.Released && attempt.Spec.StartsOnce))
+            ? LeftoverKeeper.KeepWork(attempt, _inputs, outcome) : outcome;
 
     private async ValueTask<AttemptResult> ProduceAsync(
         CancellationToken interruption, CancellationToken cancellationToken)
@@ -94,8 +100,11 @@ internal sealed class AttemptRun(
                 return cached;
             }
 
+            _inputs = staged.Inputs;
             ran = await TraceAsync("execute", () => _run.RunAsync(staged, interruption));
         }
+
+        _inputs = ran.Staged.Inputs;
 
         // Also after a failure, because a large checkpoint takes long to save.
         if (attempt.Spec.TimeLimit is not null)
@@ -106,7 +115,7 @@ internal sealed class AttemptRun(
 
         if (ran.Failure is { } failure)
         {
-            return new AttemptResult(LeftoverKeeper.KeepWork(attempt, ran.Staged, failure));
+            return new AttemptResult(failure);
         }
 
         string? changedInput = await _collect.FindChangedInputAsync(ran, cancellationToken);

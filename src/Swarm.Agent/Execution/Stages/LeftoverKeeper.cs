@@ -15,30 +15,30 @@ internal static class LeftoverKeeper
         ActivityOutcome.Succeeded succeeded, (string Warning, bool AreKept) leftovers)
     {
         ActivityOutcome.Succeeded warned = succeeded.WithWarning(leftovers.Warning);
-        return leftovers.Warning.Length == 0 ? succeeded : warned with
-        {
-            Facts = new() { LeftoverLine = warned.Warning.AsSpan().Count('\n'), AreLeftoversKept = leftovers.AreKept },
-        };
+        int? line = leftovers.Warning.Length == 0 ? null : warned.Warning.AsSpan().Count('\n');
+        return line is null && !leftovers.AreKept
+            ? succeeded : warned with { Facts = new() { LeftoverLine = line, AreLeftoversKept = leftovers.AreKept } };
     }
 
-    /// <returns>The warning, which is empty if nothing was left, and whether the files can be fetched.</returns>
+    /// <returns>The warning, which is empty if none is due, and whether the files can be fetched.</returns>
     internal static (string Warning, bool AreKept) Keep(
         AttemptScope attempt, StagedAttempt staged, IReadOnlyList<OutputFile> outputs)
     {
         (Workspace workspace, ActivitySpec spec) = (attempt.Workspace, attempt.Spec);
-        if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec) || !Leftovers.MatterFor(spec))
+        if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec))
         {
             return ("", false);
         }
 
-        LeftoverFinder finder = new(workspace);
+        LeftoverFinder finder = new(workspace, hasSucceeded: true);
+        bool warns = Leftovers.MatterFor(spec);
         List<(string Path, string Name)> files = [];
         string[] dropped = [];
         bool isKept = false;
         try
         {
             files.AddRange(Find(finder, staged.Inputs, outputs));
-            dropped = finder.ReadDropped();
+            dropped = warns ? finder.ReadDropped() : [];
             if (files.Count > 0 && LeftoverStore.Takes(spec, attempt.Services.Options))
             {
                 attempt.Services.Staging.Leftovers.Keep(attempt.Order.Activity, attempt.Order.Attempt, files);
@@ -48,6 +48,11 @@ internal static class LeftoverKeeper
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The warning says that they were not kept.
+        }
+
+        if (!warns)
+        {
+            return ("", isKept);
         }
 
         // The advice depends on the inputs, and a call's adjusted spec lacks those that are in the log.
@@ -60,50 +65,54 @@ internal static class LeftoverKeeper
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
     }
 
-    /// <summary>Keeps what a failed project had made, and adds to the failure how to get it.</summary>
-    internal static ActivityOutcome KeepWork(AttemptScope attempt, StagedAttempt staged, ActivityOutcome outcome)
+    /// <summary>
+    /// Keeps what an unsuccessful attempt had made. The message says so if that is costly to make again.
+    /// </summary>
+    internal static ActivityOutcome KeepWork(AttemptScope attempt, StagedInputs inputs, ActivityOutcome outcome)
     {
-        if (outcome is not ActivityOutcome.Failed failed || !EngineProjects.IsProject(attempt.Spec)
-            || !LeftoverStore.Takes(attempt.Spec, attempt.Services.Options))
+        (Workspace workspace, ActivitySpec spec) = (attempt.Workspace, attempt.Spec);
+        if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec)
+            || !LeftoverStore.Takes(spec, attempt.Services.Options))
         {
             return outcome;
         }
 
         try
         {
-            (LeftoverFinder finder, InputLayout inputs) = (new(attempt.Workspace), staged.Inputs.Layout);
-            (string Path, string Name)[] files =
-            [
-                .. finder.Find(path => inputs.IsInput(path) || inputs.IsMounted(path))
-                    .Select(file => (file.Path, Name: finder.NameOf(file.Path)))
-                    .Where(file => RefPath.IsPlain(file.Name)),
-            ];
+            (string Path, string Name)[] files = [.. Find(new(workspace, hasSucceeded: false), inputs, null)];
             if (files.Length == 0)
             {
                 return outcome;
             }
 
+            // The workspace stays, for inspection or for the next attempt.
             attempt.Services.Staging.Leftovers.Keep(
-                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: !attempt.Workspace.CanBeContinued);
-            string fetch = Leftovers.FetchArguments(attempt.Order.Activity.Campaign.Text);
-            return failed with
-            {
-                Message = FailureMessage.AfterCause(failed.Message, $"; 'swarm {fetch}' fetches what it had made"),
-            };
+                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The attempt's own failure is the one to report.
             return outcome;
         }
+
+        string hint = !spec.StartsOnce && !EngineProjects.IsProject(spec) ? ""
+            : $"; 'swarm {Leftovers.FetchArguments(attempt.Order.Activity.Campaign.Text)}' fetches what it had made";
+        outcome = outcome with { Facts = outcome.Facts with { AreLeftoversKept = true } };
+        return outcome switch
+        {
+            ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, hint) },
+            ActivityOutcome.Released released => released with { Message = released.Message + hint },
+            _ => outcome,
+        };
     }
 
+    // The outputs are null after a failure.
     private static IEnumerable<(string Path, string Name)> Find(
-        LeftoverFinder finder, StagedInputs inputs, IReadOnlyList<OutputFile> outputs)
+        LeftoverFinder finder, StagedInputs inputs, IReadOnlyList<OutputFile>? outputs)
     {
         Workspace workspace = inputs.Layout.Workspace;
         ActivitySpec spec = workspace.Order.Spec;
-        OutputGlob[] patterns = [.. spec.OutputPatterns.Select(pattern => new OutputGlob(pattern.Glob))];
+        OutputGlob[] patterns = outputs is null ? [] : [.. spec.OutputPatterns.Select(one => new OutputGlob(one.Glob))];
         HashSet<string?>? copies = null;
         HashSet<(string, long)>? returned = null;
         return finder
@@ -124,7 +133,7 @@ internal static class LeftoverKeeper
         // A function with further outputs gets a copy of each file in its result, and the original stays.
         bool IsReturned(string path, long sizeBytes) => (returned ??=
         [
-            .. outputs.Where(file => RefPath.IsWithin(file.Path, FunctionCalls.Attachments))
+            .. (outputs ?? []).Where(file => RefPath.IsWithin(file.Path, FunctionCalls.Attachments))
                 .Select(file => (RefPath.BaseName(file.Path), file.SizeBytes)),
         ]).Contains((Path.GetFileName(path), sizeBytes));
     }

@@ -32,7 +32,7 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         InputLayout layout = new(workspace, mounts) { Paths = paths };
         ActivitySpec spec = workspace.Order.Spec;
         if (spec is { OutputPatterns.Count: > 0 } or { OutputDirectory: not null }
-            || (spec.Plugin is not ("shell" or FunctionCalls.Plugin) && Leftovers.MatterFor(spec)))
+            || spec.Plugin is not ("shell" or "transfer" or "noop" or FunctionCalls.Plugin))
         {
             // Inputs are no matches and no leftovers, also when a restarted agent collects the outputs of a batch job.
             File.WriteAllBytes(

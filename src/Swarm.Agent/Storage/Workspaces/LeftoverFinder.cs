@@ -1,10 +1,12 @@
+using System.IO.Enumeration;
 using Swarm.Agent.Platform;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Storage.Workspaces;
 
-/// <summary>Finds the <see cref="Leftovers"/> in the workspace of a success, at its agent or on a worker.</summary>
-internal sealed class LeftoverFinder(Workspace workspace)
+/// <summary>Finds the <see cref="Leftovers"/> in a workspace, at its agent or on a worker.</summary>
+/// <param name="hasSucceeded">Whether its attempt has outputs. Otherwise the declared files are leftovers too.</param>
+internal sealed class LeftoverFinder(Workspace workspace, bool hasSucceeded)
 {
     // What the function plugin writes for the return value of a published method.
     private const string ReturnValue = "result.json";
@@ -19,19 +21,17 @@ internal sealed class LeftoverFinder(Workspace workspace)
     {
         HashSet<string>? declared = null;
         string setAside = workspace.PathOf(Leftovers.Folder);
-        Stack<string> open = new();
-        if (FileCalls.Stat(workspace.AgentDir, follow: false) is { IsFolder: true })
-        {
-            open.Push(workspace.AgentDir);
-        }
-
+        IEnumerable<string> tops = hasSucceeded ? [workspace.AgentDir] : workspace.WorkFolders;
+        Stack<string> open = new(tops.Where(top => FileCalls.Stat(top, follow: false) is { IsFolder: true }));
         while (open.TryPop(out string? folder))
         {
-            foreach (string path in Directory.EnumerateFileSystemEntries(folder, "*", s_all))
+            // The listing tells files from folders, so outputs and inputs cost no system call.
+            foreach ((string path, bool isFolder) in new FileSystemEnumerable<(string, bool)>(
+                folder, (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory), s_all))
             {
                 bool isOwnFolder = path == setAside || RefPath.IsWithin(workspace.WorkingDir, path);
-                if (!isOwnFolder
-                    && (Leftovers.IsIgnored(Path.GetFileName(path)) || (declared ??= Declared()).Contains(path)))
+                if (!isOwnFolder && (Leftovers.IsIgnored(Path.GetFileName(path))
+                    || (declared ??= Declared()).Contains(path) || (!isFolder && isKnown(path))))
                 {
                     continue;
                 }
@@ -41,7 +41,7 @@ internal sealed class LeftoverFinder(Workspace workspace)
                 {
                     open.Push(path);
                 }
-                else if (facts.IsFile && !isKnown(path))
+                else if (facts.IsFile)
                 {
                     yield return (path, facts.SizeBytes);
                 }
@@ -53,7 +53,9 @@ internal sealed class LeftoverFinder(Workspace workspace)
     internal string NameOf(string path) =>
         new[] { workspace.PathOf(Leftovers.Folder), workspace.WorkingDir }
             .FirstOrDefault(folder => RefPath.IsWithin(path, folder)) is { } top
-            ? path[(top.Length + 1)..] : $"@agentdir{path[workspace.AgentDir.Length..]}";
+            ? path[(top.Length + 1)..]
+            : RefPath.IsWithin(path, workspace.AgentDir) ? $"@agentdir{path[workspace.AgentDir.Length..]}"
+            : $"@{path[(workspace.Root.Length + 1)..]}";
 
     /// <summary>The names in <see cref="Leftovers.DroppedList"/>.</summary>
     internal string[] ReadDropped() =>
@@ -81,7 +83,7 @@ internal sealed class LeftoverFinder(Workspace workspace)
         HashSet<string> paths =
         [
             // A command leaves an output for AGENT://path beside its other outputs.
-            .. workspace.Outputs.Select(place =>
+            .. (hasSucceeded ? workspace.Outputs : []).Select(place =>
                 place.Ref is DataRef.At at ? Path.Combine(workspace.OutputDir, at.BaseName) : place.WorkPath),
             .. (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below)),
             workspace.PathOf(ActivityContext.ElementsFile),

@@ -34,7 +34,7 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
     /// <summary>Whether an activity's leftovers are kept. No client could fetch those of another site's.</summary>
     internal static bool Takes(ActivitySpec activity, ExecutionOptions options) =>
         options is { KeepWorkspaces: not KeepWorkspaces.Never, MaxKeptWorkspaces: > 0 }
-        && activity.Delegated is null && Leftovers.MatterFor(activity);
+        && activity.Delegated is null;
 
     /// <summary>Links files of a workspace into the store, which takes no further space.</summary>
     /// <param name="mayMove">Whether the workspace can do without a file that cannot be linked.</param>

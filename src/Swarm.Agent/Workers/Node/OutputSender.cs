@@ -28,7 +28,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
     internal void OnConnectionLost() => _plan.ForEach(one => known[one.Path] = default);
 
     /// <summary>Sends a round of changes, or the rest of one that was cut off.</summary>
-    /// <returns>False if a file changed meanwhile.</returns>
+    /// <returns>False if a file changed meanwhile, or a checkpoint is being written.</returns>
     internal async Task<bool> SendAsync(Collect order, Func<Pieces, Task> send, CancellationToken cancellationToken)
     {
         if (order is { ReceivedEntries: 0, ReceivedBytes: 0 })
@@ -47,14 +47,16 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
 
         await tree.FlushAsync();
         Func<string, bool> isWanted = Wanted(order, _found);
-        return List().Where(Counts).SequenceEqual(_found.Where(Counts));
+        HashSet<string> open = order.IsLast ? [] : UnfinishedWrites.OpenIn(workspace.Root);
+        return !open.Any(name => isWanted(Path.Combine(workspace.Root, name)))
+            && List().Where(Counts).SequenceEqual(_found.Where(Counts));
 
         bool Counts((string Path, FileStat Facts) one) => one.Facts.IsFile && isWanted(one.Path);
     }
 
     private void Plan(Collect order)
     {
-        HashSet<string> leftovers = order is { IsLast: true, HasSucceeded: true } ? ChooseLeftovers(order) : [];
+        HashSet<string> leftovers = order.IsLast ? ChooseLeftovers(order) : [];
         _found = List();
         Func<string, bool> isWanted = Wanted(order, _found);
         if (order.HasSucceeded)
@@ -81,15 +83,10 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
         }
     }
 
-    // The agent keeps them and warns of them. Those that are too large get there only by name.
+    // The agent keeps them. Those that are too large get there only by name, for its warning.
     private HashSet<string> ChooseLeftovers(Collect order)
     {
-        if (!Leftovers.MatterFor(Spec))
-        {
-            return [];
-        }
-
-        LeftoverFinder finder = new(workspace);
+        LeftoverFinder finder = new(workspace, order.HasSucceeded);
         Func<string, bool> isOutput = Wanted(order, []);
         HashSet<string> chosen = [workspace.PathOf(Leftovers.DroppedList)];
         List<string> dropped = [];
@@ -99,7 +96,8 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
             foreach ((string path, long sizeBytes) in finder
                 .Find(path => isOutput(path) || known.GetValueOrDefault(path) != default).OrderBy(one => one.SizeBytes))
             {
-                if ((totalBytes += sizeBytes) <= order.LeftoverBytes && RefPath.IsPlain(NameOf(path)))
+                if ((totalBytes += sizeBytes) <= order.LeftoverBytes && RefPath.IsPlain(NameOf(path))
+                    && FileCalls.MayRead(path))
                 {
                     chosen.Add(path);
                 }
@@ -109,7 +107,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
                 }
             }
 
-            if (dropped.Count > 0)
+            if (dropped.Count > 0 && order.HasSucceeded)
             {
                 finder.WriteDropped(finder.ReadDropped().Union(dropped));
             }
@@ -208,6 +206,7 @@ internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileS
             : (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below));
         HashSet<string> tops = [.. named, .. order.IsLast ? StepLogs.NamesOf(Spec).Select(workspace.PathOf) : []];
         tops.Add(workspace.PathOf(EngineProjects.SummaryFile));
+        tops.Add(UnfinishedWrites.ListIn(workspace.Root));
         OutputGlob[] globs = order.HasSucceeded ? [.. Spec.OutputPatterns.Select(one => new OutputGlob(one.Glob))] : [];
 
         // A link may be an output, or lie on the way to one.

@@ -30,6 +30,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private TimeSpan _ageAtStart;
     private TimeSpan _suspendedBeforeStart;
     private bool _isFinishing;
+    private bool _isInterrupted;
 
     public bool IsShared => run.Shape.IsShared;
 
@@ -146,7 +147,11 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public async Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken) =>
         IsShared || !(await CollectAsync(() => new Order { Collect = new() }, cancellationToken)).IsTorn;
 
-    public Task StopWaitingAsync() => _link.StopWaitingAsync();
+    public Task StopWaitingAsync()
+    {
+        _isInterrupted = true;
+        return _link.StopWaitingAsync();
+    }
 
     public async Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken)
     {
@@ -282,7 +287,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private Order LastCollection(bool hasSucceeded)
     {
         Collect collect = new() { IsLast = true, HasSucceeded = hasSucceeded };
-        collect.LeftoverBytes = hasSucceeded && !IsShared ? _outputs.MeasureRoomForLeftovers() : 0;
+
+        // An interrupted attempt needs its remaining time for the checkpoint.
+        collect.LeftoverBytes = !_isInterrupted && !IsShared ? _outputs.MeasureRoomForLeftovers() : 0;
         (collect.ReceivedEntries, collect.ReceivedBytes) = _outputs.Received;
         return new Order { Collect = collect };
     }
