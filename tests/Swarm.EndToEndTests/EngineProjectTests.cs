@@ -165,7 +165,8 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
         Write(home, "p", [new(".git/config", "mine")]);
         home.File("c.cs", """
             var c = new Swarm.Sdk.Campaign("project");
-            c.Step("p").Snakemake("p");
+            var flow = c.Step("flow").Snakemake("p");
+            c.Step("read").Bash($"cat {flow.Output["results/total.txt"]}");
             await c.DispatchAsync();
             """);
         string[] run = ["campaign", "run", "c.cs", "--local", "--results", "."];

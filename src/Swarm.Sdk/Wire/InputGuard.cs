@@ -17,9 +17,8 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
 
     // Whether each target was written. One that is new in an input folder is no input.
     private readonly ConcurrentDictionary<string, bool> _targets = [];
-
-    /// <summary>The inputs, to which the program of an open campaign may add.</summary>
-    internal InputPaths Inputs { get; set; } = new(record.Inputs);
+    private DispatchRecord _record = record;
+    private InputPaths _inputs = new(record.Inputs);
 
     /// <summary>The warning about the inputs that were set aside, if there are any.</summary>
     internal IEnumerable<string> Warnings => _moved.IsEmpty ? [] :
@@ -28,8 +27,11 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
             + EarlierRuns.Named([.. _moved.Order(StringComparer.Ordinal)]),
     ];
 
+    /// <summary>Takes the inputs and projects that the program of an open campaign has added.</summary>
+    internal void Update(DispatchRecord latest) => (_record, _inputs) = (latest, new(latest.Inputs));
+
     /// <summary>Whether there is an input at a full path.</summary>
-    internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && Inputs.Contains(path);
+    internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && _inputs.Contains(path);
 
     /// <summary>Whether a file may be written. If an input there has its content, it counts as saved.</summary>
     internal async Task<bool> MayWriteAsync(
@@ -45,20 +47,20 @@ internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
             return false;
         }
 
-        if (ProjectFolder.Holds(record.Projects.GetValueOrDefault(activity), target))
+        if (ProjectFolder.Holds(_record.Projects.GetValueOrDefault(activity), target))
         {
             // FolderUpdate sets the file aside once the result has arrived.
             return true;
         }
 
-        if (!record.IsPipeline)
+        if (!_record.IsPipeline)
         {
             string path = Path.GetRelativePath(folder.Root, target);
             folder.SetAside(path);
             _moved.Enqueue(path);
         }
 
-        return _targets[target] = !record.IsPipeline;
+        return _targets[target] = !_record.IsPipeline;
     }
 
     /// <exception cref="SwarmException">A file was not saved.</exception>

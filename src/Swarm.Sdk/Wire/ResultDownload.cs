@@ -23,6 +23,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private FolderUpdate _update = null!;
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
+    private ProjectResults _projects = null!;
     private ResultOrder _order = null!;
     private bool _isLastPass;
     private Exception? _lastRefusal;
@@ -228,14 +229,16 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         }
         else if (campaign.Program != ProgramState.None)
         {
-            _guard.Inputs = new(DispatchRecord.Read(campaign.Id).Inputs);
+            DispatchRecord record = DispatchRecord.Read(campaign.Id);
+            _guard.Update(record);
+            _projects = new ProjectResults(record, folder);
         }
 
         await _order.PrepareAsync(activities, cancellationToken).ConfigureAwait(false);
         try
         {
             await Parallel.ForEachAsync(
-                activities,
+                activities.Select(_projects.Place),
                 FetchSlots.ForActivities(client.Connection, cancellationToken),
                 (activity, token) => FailureLogs.MayExistFor(activity)
                     ? SaveLogsAsync(campaign.Id, activity, token)
@@ -252,6 +255,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         DispatchRecord record = DispatchRecord.Read(campaign.Id);
         _files = new ResultFolder(folder, campaign.Id);
         _guard = new InputGuard(record, _files);
+        _projects = new ProjectResults(record, folder);
         _update = new FolderUpdate(client, _files, _guard, campaign);
         await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
         if (_update.IsUnrecorded)
