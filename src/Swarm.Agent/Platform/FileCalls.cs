@@ -14,6 +14,7 @@ internal static class FileCalls
     private const uint NoReplace = 1;
     private const int CurrentFolder = -100;
     private const uint BasicFields = 0x7ff;
+    private const uint BirthField = 0x800;
     private const int StatusSizeBytes = 256;
     private const long UtimeOmit = (1 << 30) - 2;
     private const long UtimeNow = (1 << 30) - 1;
@@ -55,6 +56,14 @@ internal static class FileCalls
         return StatX(CurrentFolder, path, NoFollow, BasicFields, ref status[0]) != 0 ? null : (
             BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(20)),
             BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(24)));
+    }
+
+    /// <summary>When a file was created, in nanoseconds since 1970; null if its file system does not say.</summary>
+    internal static long? BirthOf(string path)
+    {
+        Span<byte> status = stackalloc byte[StatusSizeBytes];
+        return StatX(CurrentFolder, path, NoFollow, BirthField, ref status[0]) == 0
+            && (BinaryPrimitives.ReadUInt32LittleEndian(status) & BirthField) != 0 ? Nanoseconds(status[80..]) : null;
     }
 
     /// <summary>The path with all links resolved; null if it does not exist.</summary>

@@ -169,8 +169,7 @@ internal sealed class ElementJournal : IDisposable
         int notRun = _count - _results.Count;
         if (failed.Length + notRun == 0)
         {
-            return _results.Values.Any(end => end.Tries > 1)
-                ? PluginOutcome.Done with { Warning = MapResumeStore.Warning } : PluginOutcome.Done;
+            return PluginOutcome.Done;
         }
 
         Func<int, string> nameOf = ElementTable.NamesOf(activity);

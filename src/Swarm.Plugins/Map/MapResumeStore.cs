@@ -13,10 +13,10 @@ internal sealed class MapResumeStore
     /// <summary>The option that says whether the elements may run again beside the files that they left.</summary>
     internal const string Option = "continue";
 
-    /// <summary>The warning of a map in which that happened.</summary>
-    internal const string Warning = "its unfinished elements ran again beside the files that they had left. If they "
-        + $"append to a file or keep scratch files in an output, run it again with .With(\"{Option}\", \"no\"); "
-        + "otherwise \"yes\" turns this warning off";
+    private const string Remedy = $"if each element overwrites its files, add .With(\"{Option}\", \"yes\")";
+
+    private const string Warning = "its unfinished elements ran again beside the files that they had left, because "
+        + "the finished ones start at most once; check the files to which they append";
 
     private const string Extension = ".map";
 
@@ -48,13 +48,23 @@ internal sealed class MapResumeStore
     }
 
     /// <summary>The problems with an activity's <see cref="Option"/>.</summary>
-    internal static IEnumerable<string> Check(ActivitySpec activity, bool isMap) =>
-        !activity.Options.ContainsKey(Option) ? []
-        : !isMap ? [$"the option {Option} is for task arrays; remove it, or add .ForEach(…)"]
-        : MayContinue(activity) is null ? [$"the option {Option} must be yes or no"]
-        : MayContinue(activity) == false && MapPlugin.NumberOf(activity, "tries", 1) > 1
-            ? [$"with {Option}=no an element cannot run again in the same folder; replace tries by .Retry(n)"]
-        : [];
+    internal static IEnumerable<string> Check(ActivitySpec activity, bool isMap)
+    {
+        if (activity.Options.ContainsKey(Option) && !isMap)
+        {
+            yield return $"the option {Option} is for task arrays; remove it, or add .ForEach(…)";
+        }
+        else if (activity.Options.ContainsKey(Option) && ChoiceOf(activity) is null)
+        {
+            yield return $"the option {Option} must be yes or no";
+        }
+        else if (isMap && MapPlugin.NumberOf(activity, "tries", 1) > 1
+            && !(ChoiceOf(activity) ?? !HasOutputs(activity)))
+        {
+            yield return "a further try of an element would find its half-written files; replace tries by .Retry(n), "
+                + $"or {Remedy}";
+        }
+    }
 
     /// <summary>
     /// Rejects an input with the journal's file name, which would be read and written as the journal.
@@ -76,7 +86,7 @@ internal sealed class MapResumeStore
             return new ElementJournal(context.WorkingDirectory, count);
         }
 
-        if (MayContinue(context.Spec) != false)
+        if (Continues(context.Spec))
         {
             if (TakeOver(context) is { } loss)
             {
@@ -84,6 +94,11 @@ internal sealed class MapResumeStore
             }
 
             File.WriteAllBytes(Path.Combine(context.Folder, ActivityContext.ElementsMark), []);
+        }
+        else if (ChoiceOf(context.Spec) is null && (File.Exists(RecordPathOf(context)) || context.Resumed is not null))
+        {
+            File.WriteAllText(
+                Path.Combine(context.Folder, LossFile), $"the unfinished ones may have left files; {Remedy}");
         }
 
         File.WriteAllLines(RecordPathOf(context), [context.InputsKey, context.Folder, s_bootId]);
@@ -109,15 +124,14 @@ internal sealed class MapResumeStore
     }
 
     /// <summary>
-    /// Deletes the resume record if the map succeeded. The elements share a folder, so nothing shows which files an
-    /// unfinished one left; the outcome warns of them unless the author has chosen to continue. It also
-    /// says if finished elements were lost.
+    /// Deletes the resume record if the map succeeded, and adds to the outcome whether finished elements had to run
+    /// again, or unfinished ones may have found their files.
     /// </summary>
     internal PluginOutcome Close(ActivityContext context, PluginOutcome outcome)
     {
         string lossFile = Path.Combine(context.Folder, LossFile);
         string notice = File.Exists(lossFile)
-            ? $"all elements had to run, because {Printable.Of(File.ReadAllText(lossFile))}" : "";
+            ? $"all elements had to run, because {Printable.Of(File.ReadAllText(lossFile), 200)}" : "";
         if (!outcome.IsDone)
         {
             return notice.Length == 0 ? outcome : outcome with { Message = $"{outcome.Message}; {notice}" };
@@ -125,16 +139,23 @@ internal sealed class MapResumeStore
 
         File.Delete(RecordPathOf(context));
         Supersede(context.Folder);
-        bool hasRunAgain = outcome.Warning.Length > 0 || File.Exists(Path.Combine(context.Folder, ContinuedMark));
-        bool hasOutputs = context.OutputPaths.Count + context.Spec.OutputPatterns.Count > 0;
+        bool hasRunAgain = File.Exists(Path.Combine(context.Folder, ContinuedMark));
         return outcome with
         {
-            Warning = hasRunAgain && hasOutputs && MayContinue(context.Spec) is null ? Warning : "",
+            Warning = hasRunAgain && HasOutputs(context.Spec) && ChoiceOf(context.Spec) is null ? Warning : "",
             Notice = notice,
         };
     }
 
-    private static bool? MayContinue(ActivitySpec activity) => activity.Options.GetValueOrDefault(Option) switch
+    // The elements share a folder, so nothing shows which files an unfinished one left. Unless the author has chosen,
+    // all run again in a clean folder if those files could reach an output, and if they may run again.
+    private static bool Continues(ActivitySpec activity) =>
+        ChoiceOf(activity) ?? (!HasOutputs(activity) || activity.StartsOnce);
+
+    private static bool HasOutputs(ActivitySpec activity) => activity.OutputPatterns.Count > 0
+        || activity.Outputs.Any(output => output.BaseName != ElementJournal.FileName);
+
+    private static bool? ChoiceOf(ActivitySpec activity) => activity.Options.GetValueOrDefault(Option) switch
     {
         "yes" or "true" => true,
         "no" or "false" => false,

@@ -189,7 +189,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     {
         string runs = _site.WriteOutside("count/runs", "");
         string line = "echo {n} >> $RUNS; test {n} != d || test $SWARM_ATTEMPT = 2 && echo {n} > {index}";
-        CampaignGraph graph = Orders.Graph([], Job(line, ("each", "n\na\nb\nc\nd\ne")) with
+        CampaignGraph graph = Orders.Graph([], Job(line, ("each", "n\na\nb\nc\nd\ne"), ("continue", "yes")) with
         {
             Outputs = [DataRef.Parse("0"), DataRef.Parse("3"), DataRef.Parse("elements.tsv")],
             Environment = new Dictionary<string, string> { ["RUNS"] = runs },

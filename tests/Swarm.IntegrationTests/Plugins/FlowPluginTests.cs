@@ -182,7 +182,8 @@ public sealed class FlowPluginTests : IAsyncLifetime
         string line = "test {n} != 7 || { echo no beam >&2; exit 3; }; mkdir -p out; echo $SWARM_ELEMENT > out/{n}";
         (string, string) each = ("each", "n\n" + string.Join('\n', Enumerable.Range(0, 20)));
         ActivityOutcome.Failed failed = await _site.Fail(
-            Orders.Single(Spec("dask", ["sh", "-c", line], "out", each, ("tries", "2"), s_python)));
+            Orders.Single(
+                Spec("dask", ["sh", "-c", line], "out", each, ("tries", "2"), ("continue", "yes"), s_python)));
 
         Assert.Equal("1 of 20 elements failed: 7 [n=7] (exit code 3: no beam)", failed.Message);
     }

@@ -12,6 +12,8 @@ namespace Swarm.IntegrationTests.Plugins;
 /// <summary>The map plugin: completed elements are not rerun, and stale results are not reused.</summary>
 public sealed class MapPluginTests : IAsyncLifetime
 {
+    private static readonly (string, string) s_continue = ("continue", "yes");
+
     private readonly TestNet _net = TestNet.Create();
     private readonly TestSite _site;
 
@@ -27,7 +29,7 @@ public sealed class MapPluginTests : IAsyncLifetime
         string line = "if test {n} = 7 && ! test -f again; then touch again; exit 3; fi; "
             + "mkdir -p out; echo $SWARM_ELEMENT > out/{n}";
         (string, string) each = ("each", "n\n" + string.Join('\n', Enumerable.Range(0, 50)));
-        RunOrder order = Orders.Single(Spec("map", ["sh", "-c", line], "out", each, ("tries", "2")) with
+        RunOrder order = Orders.Single(Spec("map", ["sh", "-c", line], "out", each, ("tries", "2"), s_continue) with
         {
             Outputs = [DataRef.Parse("out"), DataRef.Parse("elements.tsv")],
             Resources = new Resources(3000),
@@ -66,7 +68,7 @@ public sealed class MapPluginTests : IAsyncLifetime
         TestSite site = _net.Add("beta", new ExecutionOptions { MaxKeptWorkspaces = 1 });
         string count = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} != 3 || test $SWARM_ATTEMPT = 2 && echo 1 > {index}";
-        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "3", ("count", "6")) with
+        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "3", ("count", "6"), s_continue) with
         {
             Outputs = [DataRef.Parse("2"), DataRef.Parse("3")],
             Environment = new Dictionary<string, string> { ["RUNS"] = count },
@@ -95,30 +97,35 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(null, 4, true)]
-    [InlineData("yes", 4, false)]
-    [InlineData("no", 2, false)]
-    public async Task A_map_that_continues_beside_half_written_files_warns_unless_its_author_chose(
-        string? choice, long bytes, bool warns)
+    [InlineData(null, 4, "all elements had to run")]
+    [InlineData("no", 4, "")]
+    [InlineData("yes", 6, "")]
+    public async Task A_retry_gives_the_files_of_a_run_without_the_failure_unless_the_author_lets_it_continue(
+        string? choice, long bytes, string warning)
     {
-        (string, string)[] options = choice is null ? [("count", "1")] : [("count", "1"), ("continue", choice)];
-        CampaignGraph graph =
-            Orders.Graph([], Spec("map", ["sh", "-c", "echo 1 >> o; test $SWARM_ATTEMPT = 2"], "o", options));
+        const string Line = "echo {index} >> o; test {index} = 0 -o $SWARM_ATTEMPT = 2";
+        (string, string)[] options = choice is null ? [("count", "2")] : [("count", "2"), ("continue", choice)];
+        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", Line], "o", options));
         await _site.Fail(Orders.Of(graph, "make"));
 
         ActivityOutcome.Succeeded ended =
             Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(Orders.Of(graph, "make", attempt: 2)));
 
-        Assert.Equal((bytes, warns), (ended.Outputs.TotalBytes, ended.Warning.Contains(".With(\"continue\", \"no\")")));
+        Assert.Equal((bytes, warning), (ended.Outputs.TotalBytes, ended.Warning.Split(',')[0]));
     }
 
     [Fact]
-    public async Task So_does_a_map_whose_element_needed_a_further_try()
+    public async Task The_finished_elements_of_an_array_that_starts_at_most_once_are_not_repeated()
     {
-        ActivityOutcome outcome = await _site.Start(Orders.Single(
-            Spec("map", ["sh", "-c", "echo 1 >> o; test $(wc -l < o) = 2"], "o", ("count", "1"), ("tries", "2"))));
+        const string Line = "mkdir -p o; echo $SWARM_ATTEMPT > o/{index}; test {index} = 0 -o $SWARM_ATTEMPT = 2";
+        CampaignGraph graph =
+            Orders.Graph([], Spec("map", ["sh", "-c", Line], "o", ("count", "2")) with { StartsOnce = true });
+        RunOrder second = Orders.Of(graph, "make", attempt: 2);
+        await _site.Fail(Orders.Of(graph, "make"));
 
-        Assert.Contains("ran again", Assert.IsType<ActivityOutcome.Succeeded>(outcome).Warning);
+        await _site.Succeed(second);
+
+        Assert.Equal(("1\n", "2\n"), (Made(second, "o/0"), Made(second, "o/1")));
     }
 
     [Fact]
@@ -139,11 +146,12 @@ public sealed class MapPluginTests : IAsyncLifetime
     [Theory]
     [InlineData("map", "count=2 continue=maybe", "must be yes or no")]
     [InlineData("map", "count=2 continue=no tries=2", "replace tries by .Retry(n)")]
+    [InlineData("map", "count=2 tries=2", "replace tries by .Retry(n)")]
     [InlineData("dask", "continue=no", "is for task arrays")]
     public async Task A_choice_to_continue_that_cannot_apply_is_refused(string plugin, string options, string why)
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Spec(
-            plugin, ["true"], null, [.. options.Split(' ').Select(one => (one.Split('=')[0], one.Split('=')[1]))])));
+            plugin, ["true"], "o", [.. options.Split(' ').Select(one => (one.Split('=')[0], one.Split('=')[1]))])));
 
         Assert.Contains(why, failed.Message, StringComparison.Ordinal);
     }
@@ -154,7 +162,7 @@ public sealed class MapPluginTests : IAsyncLifetime
         string notes = _site.WriteOutside("theirs/elements.tsv", "head\n");
         string line = "test $SWARM_ATTEMPT = 2 && exec touch done; "
             + "w=$PWD; mv $w $w.old; ln -s $THEIRS $w; exit 1";
-        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "done", ("count", "1")) with
+        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "done", ("count", "1"), s_continue) with
         {
             Environment = new Dictionary<string, string> { ["THEIRS"] = Path.GetDirectoryName(notes)! },
         });
@@ -254,7 +262,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     {
         string line = $"mkdir -p {folder}; test {{index}} != 3 || test $SWARM_ATTEMPT = 2 "
             + $"&& echo 1 > {folder}/{{index}}";
-        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], output, ("count", "6")) with
+        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], output, ("count", "6"), s_continue) with
         {
             OutputDirectory = DataRef.Parse("@workingdir/results"),
         });

@@ -71,7 +71,7 @@ public sealed class WorkerLossTests
             {
                 Checkpoint = new(["state"], TimeSpan.FromSeconds(1)),
             },
-            Spec("map", ["sh", "-c", element], "x", ("count", "3")) with { Name = "each" });
+            Spec("map", ["sh", "-c", element], "x", ("count", "3"), ("continue", "yes")) with { Name = "each" });
         await lender.UntilAsync(
             queries => queries.Find(id)!.Activity(0).Checkpoint is not null && File.Exists(lender.PathOf("runs")));
 
@@ -112,7 +112,7 @@ public sealed class WorkerLossTests
         string element = "[ $SWARM_ELEMENT$SWARM_ATTEMPT != 11 ] || { touch " + lender.PathOf("runs")
             + "; sleep 60; }; echo $SWARM_ELEMENT.$SWARM_ATTEMPT >> x";
         CampaignId id = await lender.SubmitAsync(
-            Spec("map", ["sh", "-c", element], "x", ("count", "2")) with { Name = "each" });
+            Spec("map", ["sh", "-c", element], "x", ("count", "2"), ("continue", "yes")) with { Name = "each" });
         await LendingAgent.UntilAsync(() => File.Exists(lender.PathOf("runs")));
 
         await first.Stop.CancelAsync();

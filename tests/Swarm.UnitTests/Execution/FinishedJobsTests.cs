@@ -40,11 +40,11 @@ public sealed class FinishedJobsTests : IDisposable
         string longName = string.Join('/', Enumerable.Repeat("folder", 40)) + "/x";
         Stage("Snakefile", "outdated", RecordOf(Finished, "outdated"));
         File.Delete(_earlier.PathOf(RecordOf(Finished, "outdated")));
+        File.WriteAllText(_earlier.PathOf(EngineProjects.SummaryFile), "done\t-\noutdated\t-\nwritten on\t-\n");
         Write("done", "done.log", "outdated", "half", "halves/a", longName, "absolute", "written on");
         Write(RecordOf(Finished, "done"), RecordOf(Finished, "half"), ".snakemake/locks/0.output.lock");
         Write(RecordOf(Begun, "half"), RecordOf(Begun, "halves"), RecordOf(Begun, longName));
         Write(RecordOf(Begun, "/scratch/worker/view/flow/absolute"), RecordOf(Begun, "/scratch/outside"));
-        File.WriteAllText(_earlier.PathOf(EngineProjects.SummaryFile), "done\t-\noutdated\t-\nwritten on\t-\n");
 
         Move();
 
@@ -72,6 +72,26 @@ public sealed class FinishedJobsTests : IDisposable
         Assert.True(TimeOf("data") < TimeOf("sub/index/part") && TimeOf("sub/index/part") < TimeOf("sub/later"));
 
         DateTime TimeOf(string name) => File.GetLastWriteTimeUtc(_next.PathOf(name));
+    }
+
+    [Fact]
+    public void An_undeclared_file_that_appeared_after_the_last_finished_job_stays_behind()
+    {
+        Stage("Snakefile");
+        Write("done", "done.index", RecordOf(Finished, "done"));
+        long finished = FileCalls.Stat(_earlier.PathOf(RecordOf(Finished, "done")), follow: false)!.Value.WrittenNanos;
+        do
+        {
+            File.Delete(_earlier.PathOf("rows.tmp"));
+            Write("rows.tmp");
+        }
+        while (FileCalls.BirthOf(_earlier.PathOf("rows.tmp")) <= finished);
+
+        Move();
+
+        Assert.Equal(
+            [RecordOf(Finished, "done"), "Snakefile", "done", "done.index"],
+            FilesOfNext().Order(StringComparer.Ordinal));
     }
 
     [Fact]

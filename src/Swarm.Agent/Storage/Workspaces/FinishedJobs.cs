@@ -8,7 +8,8 @@ namespace Swarm.Agent.Storage.Workspaces;
 /// </summary>
 /// <remarks>
 /// An output of an unfinished job stays behind, and the new copy keeps the user's version of it with its record. So
-/// Snakemake finds it outdated for the same reason as before. Logs and undeclared files move, as they stay by hand.
+/// Snakemake finds it outdated for the same reason as before. Logs and undeclared files move, unless they were created
+/// after the last job had finished.
 /// </remarks>
 internal sealed class FinishedJobs
 {
@@ -23,6 +24,7 @@ internal sealed class FinishedJobs
     private readonly List<(string Name, FileStat Facts)> _entries = [];
     private readonly HashSet<string> _finished = [];
     private readonly HashSet<string> _unfinished = [];
+    private readonly long _lastFinishNanos;
 
     /// <summary>Reads Snakemake's records in a workspace whose programs have ended.</summary>
     /// <exception cref="IOException">The workspace cannot be read.</exception>
@@ -43,6 +45,8 @@ internal sealed class FinishedJobs
         _unfinished.UnionWith(records.Select(one => one.Folder).Distinct()
             .SelectMany(folder => declared.Select(output => Locate(folder, output))).OfType<string>()
             .Except(_finished));
+        _lastFinishNanos = _entries.Where(entry => RecordOf(entry) is { IsIncomplete: false })
+            .Select(entry => entry.Facts.WrittenNanos).DefaultIfEmpty().Max();
     }
 
     /// <summary>Whether any job has finished.</summary>
@@ -147,9 +151,14 @@ internal sealed class FinishedJobs
         }
 
         return (facts.IsFile || facts.IsFolder || facts.IsLink)
-            && !RefPath.WithFolders(name).Any(_unfinished.Contains)
+            && !RefPath.WithFolders(name).Any(_unfinished.Contains) && !IsOfUnfinishedJob(entry)
             && (facts.IsFolder || IsNew(entry) || RefPath.WithFolders(name).Any(_finished.Contains));
     }
+
+    // A file from a worker was created here after its last write, so its birth says nothing.
+    private bool IsOfUnfinishedJob((string Name, FileStat Facts) entry) =>
+        entry.Facts.IsFile && FileCalls.BirthOf(_earlier.PathOf(entry.Name)) is { } born
+        && born > _lastFinishNanos && born <= entry.Facts.WrittenNanos;
 
     // The user's versions of the finished outputs go, and so do the marks that those were incomplete.
     private void RemoveReplaced(Workspace workspace, Func<string, bool> isShared)
