@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
@@ -99,6 +100,17 @@ internal sealed class CommandMover(
             // The destination is new.
         }
 
+        if (Tool.CannotReplace)
+        {
+            HashSet<string> present = [.. existing.Select(file => file.Path)];
+            foreach (RemoteFile file in move.Files.Where(file => present.Contains(file.Path)))
+            {
+                await RequireEqualAsync(session, root.Below(file.Path), move.PathOf(file), cancellationToken);
+            }
+
+            move = move with { Files = [.. move.Files.Where(file => !present.Contains(file.Path))] };
+        }
+
         await new StorageUpload(Tool, session, move)
             .RunAsync(root, [.. existing.Select(file => file.Path)], cancellationToken);
     }
@@ -183,6 +195,36 @@ internal sealed class CommandMover(
             : (url, new StorageSession(Tool, setup.Programs, tools).LogIn(url, login));
 
         bool Covers(string prefix) => $"{url}/".StartsWith(CommandSetup.Normalize(prefix), StringComparison.Ordinal);
+    }
+
+    // An interrupted upload has left some of its files, which need not be sent again.
+    private async Task RequireEqualAsync(
+        StorageSession session, StorageUrl url, string local, CancellationToken cancellationToken)
+    {
+        string folder = Directory.CreateDirectory(tools.NewTemporaryPath("compare")).FullName;
+        string copy = Path.Combine(folder, "file");
+        try
+        {
+            await session.RunAsync(
+                Tool.Fill(Tool.Get, url, copy), url, tools.StallTimeout, () => ProgressIn(folder), cancellationToken);
+            if (await HashAsync(copy) != await HashAsync(local))
+            {
+                throw new SwarmException(
+                    ErrorCode.BadReference,
+                    $"{url.Shown} has other content, and {Tool.Get[0]} cannot replace a file; remove it, or choose "
+                    + "another destination");
+            }
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        async Task<string> HashAsync(string path)
+        {
+            await using FileStream file = File.OpenRead(path);
+            return Convert.ToHexString(await SHA256.HashDataAsync(file, cancellationToken));
+        }
     }
 
     private async Task DownloadAsync(

@@ -88,6 +88,7 @@ internal static partial class StoragePresets
         Parse = StorageListing.OfJson,
         Classify = result => ByExitCode(result, missing: 1, down: 11),
         Address = url => url.Escaped,
+        CannotReplace = true,
     };
 
     // ils exits with 4 if it cannot list a path. All commands exit with 2 without a connection, and 7 without a login.

@@ -18,7 +18,7 @@ internal sealed class StorageSession(StorageTool tool, IReadOnlyDictionary<strin
     internal static string[] Passed { get; } =
     [
         "X509_USER_PROXY", "X509_CERT_DIR", "BEARER_TOKEN_FILE", "IRODS_ENVIRONMENT_FILE", "SSL_CERT_FILE",
-        "no_proxy", "NO_PROXY", .. HttpTransport.ProxyVariables,
+        "XDG_RUNTIME_DIR", "KRB5CCNAME", "no_proxy", "NO_PROXY", .. HttpTransport.ProxyVariables,
     ];
 
     /// <summary>How long a command may take that transfers no file.</summary>

@@ -42,6 +42,9 @@ internal sealed partial record StorageTool
 
     internal bool NeedsHost { get; init; }
 
+    /// <summary>Whether <see cref="Put"/> fails if the file exists.</summary>
+    internal bool CannotReplace { get; init; }
+
     /// <summary>The programs that must be installed.</summary>
     internal IEnumerable<string> Programs => new[] { Get, Put, MakeFolder, Rename, Remove, Stat, List }
         .SelectMany(command => command.Take(1)).Distinct();

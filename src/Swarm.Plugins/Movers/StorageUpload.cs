@@ -63,7 +63,16 @@ internal sealed class StorageUpload(StorageTool tool, StorageSession session, Mo
         TimeSpan limit = TimeSpan.FromSeconds(
             Math.Min(session.RequestLimit.TotalSeconds + (sizeBytes / rate), s_maxUpload.TotalSeconds));
         string[] put = tool.WithRate(tool.Fill(tool.Put, place, path), move.MaxBytesPerSecond);
-        await session.RunAsync(put, target, limit, null, cancellationToken);
+        try
+        {
+            await session.RunAsync(put, target, limit, null, cancellationToken);
+        }
+        catch (SwarmException failure) when (failure.Code == ErrorCode.InputMissing && tool.CannotReplace)
+        {
+            // Pelican has one exit code for a missing file and a missing token, and another agent may have a token.
+            throw new SwarmException(ErrorCode.TransferFailed, failure.Message, failure);
+        }
+
         move.Moved(sizeBytes);
     }
 

@@ -122,6 +122,43 @@ public sealed class CommandMoverTests : TestWithPrograms
     }
 
     [Fact]
+    public async Task An_upload_to_Pelican_continues_after_an_interruption_and_replaces_nothing()
+    {
+        // Like Pelican's client, it exits with 1 for a missing file, an existing one and a missing token.
+        string tool = _files.Write(
+            "bin/pelican",
+            """
+            #!/bin/bash
+            path=${*: -1}
+            path=${path#osdf://}
+            case $2 in
+              stat) echo '{"Name":"d","Size":0,"ModTime":"2020-01-02T03:04:05Z","IsCollection":true}' ;;
+              ls) echo "[$(find "$path" -type f -printf \
+                '{"Name":"%p","Size":%s,"ModTime":"2020-01-02T03:04:05Z","IsCollection":false}\n' | paste -sd,)]" ;;
+              get) cp "${3#osdf://}" "$4" ;;
+              put) [ ! -e "$path" ] && [ -e "$0.token" ] && cp "$3" "$path" ;;
+            esac
+            """,
+            executable: true);
+        CommandOptions command = new() { Schemes = ["osdf"], Preset = "pelican", Paths = [_files.Below("bin")] };
+        IDataMover mover = await MoverAsync(new MoverOptions { Commands = [command] }, "osdf");
+        _files.Write("out/a", "a");
+        _files.Write("out/b", "b");
+        string sent = _files.Write("origin/a", "a");
+        MoveRequest move =
+            Moves.Of($"url:osdf://{_files.Below("origin")}", _files.Below("out"), new("a", 1), new("b", 1));
+
+        Assert.Equal(ErrorCode.TransferFailed, (await FailureOf(mover.SendAsync(move))).Code);
+        await File.WriteAllTextAsync($"{tool}.token", "");
+        await mover.SendAsync(move);
+        Assert.Equal("b", await File.ReadAllTextAsync(_files.Below("origin/b")));
+
+        await File.WriteAllTextAsync(sent, "x");
+        SwarmException refused = await FailureOf(mover.SendAsync(move));
+        Assert.Contains("has other content", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task What_a_killed_download_has_left_is_never_an_input_and_is_deleted()
     {
         // The first try leaves its work folder behind, as it would if the agent were killed.
