@@ -49,7 +49,15 @@ internal static class SnakemakeCommand
             return errors;
         }
 
-        IEnumerable<string> printed = Enumerable.Reverse(lines[..at]).SkipWhile(line => line is ['[', .., ']'])
+        // Snakemake 9 prints an exception that only quotes the failed command between the program's lines and its own.
+        int end = Array.LastIndexOf(lines, "RuleException:", at);
+        if (end < 0 || !lines[end + 1].StartsWith("CalledProcessError", StringComparison.Ordinal)
+            || lines[end..at].Any(line => line.StartsWith("Error in rule ", StringComparison.Ordinal)))
+        {
+            end = at;
+        }
+
+        IEnumerable<string> printed = Enumerable.Reverse(lines[..end]).SkipWhile(line => line is ['[', .., ']'])
             .TakeWhile(line => line.Length > 0).Take(2).Reverse();
         IEnumerable<string> files = lines[(at + 1)..].TakeWhile(line => line.StartsWith(' '))
             .Where(line => line.TrimStart().Split(':')[0] is "output" or "log");
