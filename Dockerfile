@@ -23,18 +23,25 @@ RUN scripts/publish.sh /app --portable
 # The files of this runtime run on Debian as they are.
 FROM mcr.microsoft.com/dotnet/aspnet:11.0 AS runtime
 
-# Debian 13, because replicas of the log need nats-server 2.10.23 or later.
+# Debian 13's own nats-server is of a line that gets no fixes.
+FROM debian:trixie-slim AS broker
+# hadolint ignore=DL3008
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl && rm -rf /var/lib/apt/lists/*
+COPY scripts/install-nats.sh /
+RUN /install-nats.sh /broker
+
 FROM debian:trixie-slim
 # The folders below /mnt give the volumes of compose.yaml their owner.
 # hadolint ignore=DL3008
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
-      ca-certificates e2fsprogs libssl3t64 libstdc++6 nats-server openssh-client rsync tini \
+      ca-certificates e2fsprogs libssl3t64 libstdc++6 openssh-client rsync tini \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --system --create-home --home-dir /var/lib/swarm --shell /usr/sbin/nologin --uid 7411 swarm \
  && install -d -o swarm -g swarm /mnt/a /mnt/b /mnt/c
 COPY --from=runtime /usr/share/dotnet /usr/share/dotnet
 COPY --from=build /app /usr/lib/swarm
+COPY --from=broker /broker /usr/lib/swarm
 RUN ln -s /usr/share/dotnet/dotnet /usr/bin/dotnet && ln -s /usr/lib/swarm/swarm /usr/bin/swarm
 
 ENV DOTNET_ROOT=/usr/share/dotnet DOTNET_EnableDiagnostics=0 XDG_STATE_HOME=/var/lib/swarm/state

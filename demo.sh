@@ -102,10 +102,8 @@ trap 'echo >&2; echo "Interrupted; stopping the agents." >&2; exit 130' INT TERM
 command -v dotnet >/dev/null || die 2 "the .NET SDK is missing; global.json names the version"
 attend scripts/install.sh run campaigns || exit $?
 flags=()
-if $kill_founder; then
-  attend scripts/install-nats.sh artifacts/tools/nats >/dev/null || die 2 "replication needs nats-server 2.10.23 or later"
-  flags=(--set "broker.replicaExecutable=$PWD/artifacts/tools/nats/nats-server")
-fi
+attend scripts/install-nats.sh artifacts/tools/nats-2.15 >/dev/null || die 2 "nats-server could not be installed"
+PATH=$PWD/artifacts/tools/nats-2.15:$PATH
 
 # 2. Build, if a source is newer than the last successful build
 

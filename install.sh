@@ -103,29 +103,14 @@ cp -R "$published/." LICENSE "$build"
 nats_version() { "$1" --version 2>/dev/null | sed -n 's/.*: v//p' | grep . || echo 0; }
 older() { ! printf '%s\n%s\n' "$2" "$1" | sort -CV; }
 
-# A broker needs nats-server 2.9, and a replica of the log a newer one than Debian 12 has.
-host_nats=$(PATH=$PATH:/usr/sbin command -v nats-server || true)
-host_version=$(nats_version "$host_nats")
-preferred=nats-server.preferred
-if older "$host_version" 2.10.23 || [ -e "$lib/current/$preferred" ]; then
-  if scripts/install-nats.sh artifacts/tools/nats >"$log" 2>&1 9<&-; then
-    cp artifacts/tools/nats/nats-server* "$build"
-  else
-    scripts/install-nats.sh --static "$build" >/dev/null 9<&- || true
-  fi
-  if older "$(nats_version "$build/nats-server")" "$(nats_version "$lib/current/nats-server")"; then
-    cp "$lib/current/nats-server" "$build"
-  fi
-
-  # The mark keeps brokers on this server if the host gets an older one, which could not open their stores. An upgrade
-  # that finds none adds no mark, because the agents may have their own on another PATH.
-  if [ ! -e "$build/nats-server" ]; then
-    echo "No nats-server was fetched. A broker needs 2.9 or later, and 'swarm pool replicate' 2.10.23." >&2
-  elif [ -e "$lib/current/$preferred" ]; then
-    touch "$build/$preferred"
-  elif older "$host_version" 2.9 && [[ -n $host_nats || ! -e $lib/current ]]; then
-    touch "$build/$preferred"
-  fi
+# Agents run the newer of the host's server and this one. It never gets older, because it might not open their stores.
+if scripts/install-nats.sh artifacts/tools/nats-2.15 >"$log" 9<&-; then
+  cp artifacts/tools/nats-2.15/nats-server* "$build"
+else
+  echo "No nats-server was fetched, so agents use the one that they have, if any." >&2
+fi
+if older "$(nats_version "$build/nats-server")" "$(nats_version "$lib/current/nats-server")"; then
+  cp "$lib/current/nats-server" "$build"
 fi
 chmod -R u=rwX,go=rX "$build"
 
@@ -144,7 +129,7 @@ done
 
 echo "Installed swarm $version as $command."
 [ -z "$previous" ] || echo "Running agents keep their version until they are restarted."
-missing=$(PATH=$PATH:$build scripts/install.sh --list run | paste -sd ' ')
+missing=$(scripts/install.sh --list run | paste -sd ' ')
 if [ -n "$missing" ] && command -v apt-get >/dev/null; then
   echo "Agents, and --local, also need: sudo $(printf %q "$source/scripts/apt-install.sh") $missing"
 elif [ -n "$missing" ]; then

@@ -30,7 +30,7 @@ declare -A PROOF=(
   [gfal2-plugin-gridftp]=/usr/share/doc/gfal2-plugin-gridftp
   [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
-RUN="nats-server rsync openssh-client e2fsprogs"
+RUN="rsync openssh-client e2fsprogs"
 SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
 ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
@@ -38,7 +38,7 @@ FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-
 LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 # What ./test.sh needs without a flag, and what all tests need.
 DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
-DEFAULT="$DEFAULT shellcheck prometheus tmux"
+DEFAULT="$DEFAULT nats-server shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
 TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
 TEST="$TEST openssl globus-gridftp-server-progs gfal2-util-scripts gfal2-plugin-file gfal2-plugin-gridftp"
@@ -47,6 +47,10 @@ BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemak
 
 has() {  # has PACKAGE: whether its proof is found
   local proof=${PROOF[$1]}
+  # Debian's two module systems conflict. A host keeps its Lmod, and skips the tests of the other one.
+  if [ "$1" = environment-modules ] && [ "$(dpkg-query -Wf '${db:Status-Status}' lmod 2>/dev/null)" = installed ]; then
+    return 0
+  fi
   case $proof in
     py:*) [ -x /usr/bin/python3 ] && /usr/bin/python3 -c "import importlib.util as u, sys; sys.exit(u.find_spec('${proof#py:}') is None)" 2>/dev/null ;;
     /*)   [ -e "$proof" ] ;;
@@ -54,7 +58,7 @@ has() {  # has PACKAGE: whether its proof is found
   esac
 }
 
-words=() list=no tests=no slow=no peers=no
+words=() list=no tests=no slow=no peers=no broker=no
 for word in "$@"; do
   case $word in
     --list)    list=yes ;;
@@ -62,9 +66,9 @@ for word in "$@"; do
     campaigns) read -ra more <<<"$CAMPAIGNS";      words+=("${more[@]}") ;;
     test-default) read -ra more <<<"$DEFAULT";     words+=("${more[@]}"); tests=yes ;;
     test)      read -ra more <<<"$TEST";           words+=("${more[@]}"); tests=yes slow=yes ;;
-    bench)     read -ra more <<<"$BENCH";          words+=("${more[@]}") ;;
-    peers)     words+=(iproute2); peers=yes ;;
-    faults)    read -ra more <<<"$FAULTS";         words+=("${more[@]}") ;;
+    bench)     read -ra more <<<"$BENCH";          words+=("${more[@]}"); broker=yes ;;
+    peers)     words+=(iproute2); peers=yes broker=yes ;;
+    faults)    read -ra more <<<"$FAULTS";         words+=("${more[@]}"); broker=yes ;;
     all)       read -ra more <<<"$TEST $BENCH $FAULTS";    words+=("${more[@]}"); tests=yes slow=yes ;;
     *) [ -n "${PROOF[$word]:-}" ] || { echo "install.sh: '$word' is neither a group (run, campaigns, test-default, test, bench, peers, faults, all) nor a known package" >&2; exit 2; }
        words+=("$word") ;;
@@ -128,12 +132,14 @@ if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $jupyter/complete ] && comman
     || { tail -n 5 artifacts/jupyter.log >&2; echo "install.sh: jupyter-server-proxy was not installed" >&2; }
 fi
 
-# Replication needs a newer nats-server than Debian 12 has.
-if [ "$list" = no ] && { [ "$tests" = yes ] || [ "$peers" = yes ]; }; then
+# nats LINE [SUITE]: unpacks a broker. Tests run on the supported line, and upgrade to it from that of Debian 13.
+nats() {
   mkdir -p artifacts
-  scripts/install-nats.sh artifacts/tools/nats >artifacts/nats.log 2>&1 \
-    || { tail -n 5 artifacts/nats.log >&2; echo "install.sh: nats-server 2.10 was not installed; see artifacts/nats.log" >&2; }
-fi
+  NATS_SUITE=${2:-} scripts/install-nats.sh "artifacts/tools/nats-$1" >artifacts/nats.log 2>&1 \
+    || { tail -n 5 artifacts/nats.log >&2; echo "install.sh: nats-server $1 was not installed; see artifacts/nats.log" >&2; }
+}
+if [ "$list" = no ] && { [ "$tests" = yes ] || [ "$broker" = yes ]; }; then nats 2.15; fi
+if [ "$list" = no ] && [ "$slow" = yes ]; then nats 2.10 trixie; fi
 
 # Root's end-to-end tests run as this account (scripts/as-user.sh). It has no password, and its shell serves their sshd.
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(id -u)" = 0 ] && ! getent passwd swarm-test >/dev/null; then

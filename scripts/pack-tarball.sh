@@ -5,7 +5,7 @@
 #
 # RID is linux-x64 or linux-arm64; by default that of this machine. FOLDER is artifacts/package by default.
 # The programs are native if RID is this machine's, and scripts/build-native.sh has what it needs.
-# nats-server is the static release (NATS_ARCHIVE names a copy), or else Debian 13's, which needs glibc 2.34.
+# nats-server is the static release (NATS_ARCHIVE names a copy), or else Debian's, which needs glibc 2.34.
 # Exit codes: 0 done · 1 the build or the download failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
 root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
@@ -40,7 +40,7 @@ trap 'rm -rf "$stage" "$folder/$name.tar.gz.new"' EXIT
 lib=$stage/$name/lib/swarm
 
 add_nats() {
-  local cached=artifacts/tools/nats/nats-server
+  local cached=artifacts/tools/nats-2.15/nats-server
   export NATS_MACHINE=x86_64
   [ "$runtime" = linux-x64 ] || NATS_MACHINE=aarch64
   if scripts/install-nats.sh --static "$lib"; then return 0; fi
@@ -55,8 +55,6 @@ add_nats() {
 if [ $nats = yes ]; then
   add_nats >/dev/null || die 1 "there is no nats-server to pack; see above, or use --without-nats"
   [ -f "$lib/nats-server.LICENSE" ] || die 1 "the archive of nats-server has no LICENSE; use the NATS project's release"
-  # With this mark, a replica stays on a suitable server of the host, whose store this one may be unable to open.
-  touch "$lib/nats-server.fallback"
 fi
 
 target=(--portable)

@@ -63,12 +63,12 @@ if [ ! -x "$old/swarm" ]; then
   mkdir source && git -C "$repository" archive 12eb0ff7 | tar -x -C source
   dotnet publish source/src/Swarm.Cli -c Release -o "$old" -p:RunAnalyzers=false -p:PublishReadyToRun=false
 fi
-"$repository/scripts/install-nats.sh" "$repository/artifacts/tools/nats"
+"$repository/scripts/install-nats.sh" "$repository/artifacts/tools/nats-2.15"
 gcc -O2 -shared -fPIC -o clock.so "$repository/tests/shifted-clock.c"
 set_clock
 export LD_PRELOAD=$work/clock.so SHIFTED_CLOCK=$work/shift
 printf '#!/bin/bash\n%s\nexec %q "$@"\n' "$(declare -p LD_PRELOAD SHIFTED_CLOCK)" \
-  "$repository/artifacts/tools/nats/nats-server" >nats
+  "$repository/artifacts/tools/nats-2.15/nats-server" >nats
 chmod +x nats
 mkdir -p "$state/repository"
 mount -t tmpfs -o size=96m,mode=700 small "$state/repository"

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Swarm.Tests;
@@ -10,7 +11,10 @@ namespace Swarm.Tests;
 public sealed class RequiresToolAttribute : FactAttribute
 {
     /// <summary>A nats-server that can replicate the log, which <c>scripts/install.sh</c> unpacks.</summary>
-    public const string ReplicatingNats = "nats/nats-server";
+    public const string ReplicatingNats = "nats-2.15/nats-server";
+
+    /// <summary>The nats-server that Swarm 0.5.0 installed, for the tests of upgrades.</summary>
+    public const string EarlierNats = "nats-2.10/nats-server";
 
     /// <summary>The Python of the conda-forge environment, which has the client of MCP.</summary>
     public const string ForgePython = "conda-forge/bin/python3";
@@ -88,6 +92,15 @@ public sealed class RequiresToolAttribute : FactAttribute
         return missing.Length > 0 && !isRequired
             ? $"not installed: {string.Join(", ", missing)} (scripts/install.sh test)"
             : null;
+    }
+
+    /// <summary>Puts the supported broker first on PATH, or the folder that <c>SWARM_TEST_NATS</c> names.</summary>
+    [ModuleInitializer]
+    internal static void ChooseBroker()
+    {
+        string folder = Environment.GetEnvironmentVariable("SWARM_TEST_NATS")
+            ?? Path.GetDirectoryName(Path.Combine(s_tools, ReplicatingNats))!;
+        Environment.SetEnvironmentVariable("PATH", $"{folder}:{Environment.GetEnvironmentVariable("PATH")}");
     }
 
     /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>

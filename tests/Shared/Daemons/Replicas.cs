@@ -10,9 +10,9 @@ internal static class Replicas
 
     /// <summary>The path of a nats-server that can replicate.</summary>
     internal static string Server => RequiresToolAttribute.Find(RequiresToolAttribute.ReplicatingNats)
-        ?? throw new FileNotFoundException("nats-server 2.10 is missing: run scripts/install.sh test");
+        ?? throw new FileNotFoundException("nats-server 2.15 is missing: run scripts/install.sh test");
 
-    /// <summary>Launches an agent whose replica uses that server. A single broker uses the system's.</summary>
+    /// <summary>Launches an agent whose replica uses that server.</summary>
     internal static AgentLaunchOptions Launch => new([], [], ["--set", $"broker.replicaExecutable={Server}"]);
 
     /// <summary>Starts agents that can be replicas, and waits until they share a view.</summary>

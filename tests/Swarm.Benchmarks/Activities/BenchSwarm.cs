@@ -67,7 +67,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     internal static async Task<BenchSwarm> StartReplicatedAsync(int agents, CancellationToken ct)
     {
         BenchSwarm swarm = await StartAsync(
-            agents, ct, ("SWARM_BROKER__REPLICAEXECUTABLE", Path.Combine(Artifacts, "tools", "nats", "nats-server")));
+            agents, ct, ("SWARM_BROKER__EXECUTABLE", Path.Combine(Artifacts, "tools", "nats-2.15", "nats-server")));
         try
         {
             await swarm.CommandAsync(["pool", "replicate", .. Enumerable.Range(0, agents).Select(i => $"a{i}")], ct);

@@ -73,7 +73,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         string old = Path.GetDirectoryName(RequiresToolAttribute.Find(RequiresToolAttribute.OldGlibc))!;
         string debian = $"exec '{old}/ld-2.28.so' --library-path '{old}' "
             + $"'{RequiresToolAttribute.Find(RequiresToolAttribute.ReplicatingNats)}' \"$@\"";
-        Home.Script("artifacts/tools/nats/nats-server", debian);
+        Home.Script("artifacts/tools/nats-2.15/nats-server", debian);
         await ReleaseAsync(debian);
 
         Assert.Matches("does not run here.*GLIBC_2.3", (await InstallAsync()).AssertSuccess().Error);
@@ -83,31 +83,30 @@ public sealed class BrokerInstallTests : IAsyncLifetime
     [Fact]
     public async Task An_upgrade_never_switches_to_an_older_server()
     {
-        await ReleaseAsync("echo nats-server: v2.12.6");
+        await ReleaseAsync("echo nats-server: v2.16.2");
         (await InstallAsync()).AssertSuccess();
 
-        Home.Script("bin/nats-server", "echo nats-server: v2.10.27");
-        await ReleaseAsync("echo nats-server: v2.10.29");
+        Directory.Delete(Home.File("artifacts/tools"), recursive: true);
+        await ReleaseAsync("echo nats-server: v2.15.4");
         (await InstallAsync()).AssertSuccess();
+        Directory.Delete(Home.File("artifacts/tools"), recursive: true);
         File.Delete(_archive!);
         Assert.Contains("NATS_ARCHIVE=", (await InstallAsync()).AssertSuccess().Error, StringComparison.Ordinal);
 
-        Assert.Contains("2.12.6", File.ReadAllText(Home.File(Installed)), StringComparison.Ordinal);
-        Assert.True(File.Exists(Home.File($"{Installed}.preferred")));
+        Assert.Contains("2.16.2", File.ReadAllText(Home.File(Installed)), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("2.9.10", true)]
-    [InlineData("2.10.23", false)]
-    public async Task A_usable_server_of_the_host_stays_the_broker(string version, bool replicasNeedAnother)
+    [Fact]
+    public async Task An_upgrade_brings_the_supported_line_whatever_the_host_and_the_clone_have()
     {
-        Home.Script("bin/nats-server", $"echo nats-server: v{version}");
+        Home.Script("bin/nats-server", "echo nats-server: v2.10.27");
         await ReleaseAsync("echo nats-server: v2.10.29");
+        (await InstallAsync()).AssertSuccess();
+        await ReleaseAsync("echo nats-server: v2.15.4");
 
         (await InstallAsync()).AssertSuccess();
 
-        Assert.Equal(replicasNeedAnother, File.Exists(Home.File(Installed)));
-        Assert.False(File.Exists(Home.File($"{Installed}.preferred")));
+        Assert.Contains("2.15.4", File.ReadAllText(Home.File(Installed)), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -119,14 +118,13 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         Home.Script("agents/none", "");
         Home.Script("docs/swarm-agent.service", "");
         Home.Script("release/LICENSE", "# the licence");
-        await ReleaseAsync("echo nats-server: v2.10.29");
+        await ReleaseAsync("echo nats-server: v2.15.4");
 
         string tarball = (await RunAsync(pack)).AssertSuccess().Output.Trim();
 
         (await RunAsync("tar", "-xzf", tarball, "--strip-components=3")).AssertSuccess();
-        Assert.Equal("nats-server: v2.10.29", (await RunAsync("./nats-server")).Output.Trim());
+        Assert.Equal("nats-server: v2.15.4", (await RunAsync("./nats-server")).Output.Trim());
         Assert.Contains("the licence", File.ReadAllText(Home.File("nats-server.LICENSE")), StringComparison.Ordinal);
-        Assert.True(File.Exists(Home.File("nats-server.fallback")));
         File.Delete(_archive!);
         (await RunAsync(pack)).AssertRefused(1, "NATS_ARCHIVE", "--without-nats");
         (await RunAsync([.. pack, "--without-nats"])).AssertSuccess();

@@ -74,6 +74,26 @@ public sealed class PackageServiceTests : IAsyncLifetime
         if "$install" rival; then exit 1; fi
         """);
 
+    [RequiresTool("apt-get", "unshare")]
+    [Trait("Tier", "Full")]
+    public async Task A_host_with_Lmod_is_not_asked_for_the_module_system_that_conflicts_with_it()
+    {
+        const string Commands = """
+            test "$("$install" --list environment-modules)" = environment-modules
+            package lmod 1 'Conflicts: environment-modules'
+            package environment-modules 1
+            apt-get install -y lmod
+            "$install" environment-modules
+            dpkg -s lmod | grep 'ok installed'
+            """;
+        await using ChildProgram host = ChildProgram.Start(
+            [Path.Combine(SwarmBinary.Repository, "tests/apt-host.sh"), "systemd", Commands],
+            [new("install", $"{SwarmBinary.Repository}/scripts/install.sh"), new("TMPDIR", Home.Folder)],
+            Home.Folder);
+
+        (await host.WaitAsync(TestHome.CommandTimeout)).AssertSuccess();
+    }
+
     [Fact]
     public void No_other_script_installs_packages()
     {

@@ -19,8 +19,6 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
         Assert.Contains(
             "Apache", File.ReadAllText(host.File("lib/swarm/nats-server.LICENSE")), StringComparison.Ordinal);
 
-        // The agent would otherwise find this machine's server in /usr/sbin.
-        host.File("lib/swarm/nats-server.preferred", "");
         string tools = Directory.CreateDirectory(host.File("tools")).FullName;
         foreach (string tool in new[] { "setsid", "sh", "bash", "tr" })
         {
