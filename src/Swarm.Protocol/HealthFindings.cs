@@ -133,7 +133,8 @@ internal static class HealthFindings
     private static string GetOutageRemedy(PoolStatusReply log) => log.Replicas switch
     {
         { Replicas: { Count: > 0 } replicas } =>
-            "allow half a minute for the election of a leader, check this host's network and firewall, or "
+            "allow half a minute for the election of a leader, check this host's network and firewall, free the "
+            + "replicas' disks if they are full, or "
             + $"start a majority of {string.Join(", ", replicas.Select(one => one.Agent))}; if those are gone for good,"
             + " keep them switched off and run 'swarm pool recover --name NAME --force' on the host of one that is "
             + "left, which loses the entries that its copy lacks; if none is, see 'swarm pool restore --help'",

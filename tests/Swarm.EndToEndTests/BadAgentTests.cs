@@ -89,10 +89,10 @@ public sealed class BadAgentTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wrong_broker_path_is_named_with_the_package_to_install()
+    public async Task A_wrong_broker_path_is_named_with_its_installer()
     {
         (await StartAsync("--name", "a", "--port", "0", "--set", "broker.executable=/nowhere/nats-server"))
-            .AssertRefused(HostConfiguration, "/nowhere/nats-server", "apt-get install nats-server", "pool.url");
+            .AssertRefused(HostConfiguration, "/nowhere/nats-server", "install.sh", "pool.url");
     }
 
     [RequiresTool("nats-server", "unshare", "mount", AsRoot = true)]
@@ -109,7 +109,7 @@ public sealed class BadAgentTests : IAsyncLifetime
             _home.Folder);
         (await start.WaitAsync(TestHome.CommandTimeout))
             .AssertRefused(
-                HostConfiguration, "nats-server is not installed", "apt-get install nats-server", "pool.url");
+                HostConfiguration, "nats-server is not installed", "install.sh", "pool.url");
         await AssertStartsAsync();
     }
 

@@ -24,7 +24,7 @@ public sealed class DoctorTests
 
         (string Check, string Verdict, string Remedy)[] expected =
         [
-            ("nats-server", "bad", "apt-get install nats-server"),
+            ("nats-server", "bad", "install.sh"),
             ("bwrap", "note", "apt-get install bubblewrap"),
             ("podman", "note", "apt-get install podman"),
             ("activities by python", "note", "apt-get install python3"),

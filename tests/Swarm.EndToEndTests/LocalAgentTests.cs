@@ -313,7 +313,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
         CommandResult run = await RunAsync("campaign", "run", Campaign("first", 0), "--local");
 
-        run.AssertRefused(78, "The local agent did not start", "apt-get install nats-server");
+        run.AssertRefused(78, "The local agent did not start", "install.sh");
         Assert.DoesNotContain("pool.url", run.Error, StringComparison.Ordinal);
         Assert.Empty(Home.ProcessIds());
     }

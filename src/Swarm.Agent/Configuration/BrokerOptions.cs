@@ -4,15 +4,13 @@ namespace Swarm.Agent.Configuration;
 public sealed record BrokerOptions
 {
     /// <summary>
-    /// The nats-server to run. Default: the first on PATH, else /usr/sbin/nats-server, else the one beside swarm. That
-    /// one comes first if install.sh fetched it for a host that had none. A file <c>nats-server.preferred</c> in its
-    /// folder marks that; with the tarball, create that file before you install an older server on the host.
+    /// The nats-server to run. Default: the newer of the one beside swarm and the host's, which is the first on PATH or
+    /// in /usr/sbin.
     /// </summary>
     public string? Executable { get; init; }
 
     /// <summary>
-    /// The nats-server of this agent's replica of the log, 2.10.23 or later. Default: <see cref="Executable"/> if it is
-    /// set, else the one that install.sh put beside swarm, else the first on PATH.
+    /// The nats-server of this agent's replica of the log, 2.10.23 or later. Default: <see cref="Executable"/>.
     /// </summary>
     public string? ReplicaExecutable { get; init; }
 
@@ -57,20 +55,19 @@ public sealed record BrokerOptions
     /// </summary>
     public TimeSpan WatchInterval { get; init; } = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The nats-server that an agent would run; null if none is configured or installed.</summary>
-    public string? FindExecutable() => Executable ?? Search();
+    /// <summary>The servers of which an agent runs the newest; empty if none is configured or installed.</summary>
+    public IReadOnlyList<string> FindExecutables() => Executable is null
+        ? Search($"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin", AppContext.BaseDirectory) : [Executable];
 
-    /// <summary>Finds the default of <see cref="Executable"/>. A user's PATH lacks Debian's folder.</summary>
-    internal static string? Search() =>
-        Search($"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin", AppContext.BaseDirectory);
+    /// <summary>The settings of a server that holds or reads a replica of the log.</summary>
+    internal BrokerOptions ForReplica() => this with { Executable = ReplicaExecutable ?? Executable };
 
-    /// <summary>Searches the host's folders, separated by colons, and the folder of swarm itself.</summary>
-    internal static string? Search(string hostFolders, string ownFolder)
+    /// <summary>The first server in the host's folders, which colons separate, and the one beside swarm.</summary>
+    internal static string[] Search(string hostFolders, string ownFolder)
     {
-        string[] host = Platform.HostProgram.FoldersOf(hostFolders);
-        bool prefersOwn = File.Exists(Path.Combine(ownFolder, "nats-server.preferred"));
-        return (prefersOwn ? host.Prepend(ownFolder) : host.Append(ownFolder))
-            .Select(folder => Path.Combine(folder, "nats-server"))
-            .FirstOrDefault(File.Exists);
+        return [.. In(Platform.HostProgram.FoldersOf(hostFolders)).Take(1), .. In([ownFolder])];
+
+        static IEnumerable<string> In(string[] folders) =>
+            folders.Select(folder => Path.Combine(folder, "nats-server")).Where(File.Exists);
     }
 }

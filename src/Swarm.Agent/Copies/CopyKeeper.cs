@@ -58,6 +58,11 @@ internal sealed class CopyKeeper(
                 throw new SwarmException(ErrorCode.DiskFull, "its disk would be nearly full");
             }
 
+            if (known is null)
+            {
+                LogReserve.RequireRoom(options.Root, set.Bytes);
+            }
+
             AgentId? origin = known is { Origin: null } ? null : set.Origin;
             set = set with { Owner = owner!.Name, Origin = origin, NeedsSpareSpace = false };
             await FetchAsync(set, cancellationToken);

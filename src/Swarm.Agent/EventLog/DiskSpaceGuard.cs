@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using NATS.Client.Core;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.EventLog;
 
@@ -10,8 +11,6 @@ namespace Swarm.Agent.EventLog;
 /// </remarks>
 internal sealed class DiskSpaceGuard(LogStreams streams, string storeFolder, ILogger log, TimeProvider time)
 {
-    private const long MaxReserveBytes = 64L * 1024 * 1024;
-    private const int ReserveShare = 8;
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
     // Initially unknown: a previous process may have left the streams in either state.
@@ -34,15 +33,12 @@ internal sealed class DiskSpaceGuard(LogStreams streams, string storeFolder, ILo
         }
     }
 
-    /// <summary>The free space to reserve on a disk of this size.</summary>
-    internal static long ReserveOf(long totalBytes) => Math.Min(MaxReserveBytes, totalBytes / ReserveShare);
-
     /// <summary>Refuses a copy of the log that would fill a disk far enough to stop a server on it.</summary>
     /// <exception cref="SwarmException">There is too little space.</exception>
     internal static void RequireRoom(string folder, long sizeBytes)
     {
         DriveInfo disk = new(folder);
-        long missingBytes = sizeBytes + (2 * ReserveOf(disk.TotalSize)) - disk.AvailableFreeSpace;
+        long missingBytes = sizeBytes + (2 * LogReserve.FloorOf(disk.TotalSize)) - disk.AvailableFreeSpace;
         if (missingBytes > 0)
         {
             throw new SwarmException(
@@ -51,19 +47,18 @@ internal sealed class DiskSpaceGuard(LogStreams streams, string storeFolder, ILo
         }
     }
 
-    // Unblocks at twice the reserve, for hysteresis.
+    // Unblocks at twice the floor, for hysteresis.
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        DriveInfo disk = new(storeFolder);
-        long reserveBytes = ReserveOf(disk.TotalSize);
-        long freeBytes = disk.AvailableFreeSpace;
-        if (_closed != true && freeBytes < reserveBytes)
+        long floorBytes = LogReserve.FloorOf(new DriveInfo(storeFolder).TotalSize);
+        long freeBytes = LogReserve.ProvideFor(storeFolder);
+        if (_closed != true && freeBytes < floorBytes)
         {
             await streams.SetWritableAsync(false, cancellationToken);
             _closed = true;
             Log.DiskNearlyFull(log, freeBytes >> 20);
         }
-        else if (_closed != false && freeBytes >= 2 * reserveBytes)
+        else if (_closed != false && freeBytes >= 2 * floorBytes)
         {
             await streams.SetWritableAsync(true, cancellationToken);
             if (_closed == true)

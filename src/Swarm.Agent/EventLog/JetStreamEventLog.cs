@@ -100,8 +100,6 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     {
         await ConnectAsync(cancellationToken);
         await (founding ? _streams.CreateAsync(cancellationToken) : _streams.FindAsync(cancellationToken));
-        _blobs = new BrokerBlobStore(_connection, _streams, _subjects, TemporaryFolder);
-        _reader = new LogReader(_connection, _streams, _subjects, _options, _log);
         StreamState state = await _streams.StateAsync(cancellationToken);
         Log.Opened(_log, _subjects.Stream, _location.Broker.Address, state.LastSeq);
         if (await ClockAheadAsync(cancellationToken) is { } ahead && BrokerClock.IsSkewed(ahead))
@@ -109,6 +107,14 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             Log.ClockSkewed(_log, ahead.TotalSeconds);
         }
 
+        Open();
+    }
+
+    /// <summary>Begins to use the streams, which must be known to exist. Reading waits until they answer.</summary>
+    internal void Open()
+    {
+        _blobs = new BrokerBlobStore(_connection, _streams, _subjects, TemporaryFolder);
+        _reader = new LogReader(_connection, _streams, _subjects, _options, _log);
         bool isLocal = _location.Broker.StoreFolder is not null;
         _stallGuard ??= new StallGuard(_connection, _log, _time) { OnlyInCluster = isLocal }.RunAsync(_closing.Token);
         if (isLocal)

@@ -260,6 +260,7 @@ internal static class AgentComponents
         .AddSingleton<OutputPageReader>()
         .AddSingleton<ContentAccess>()
         .AddSingleton<UploadReplicator>()
+        .AddSingleton<LogRoom>()
         .AddSingleton<SettingCheck>()
         .AddSingleton<CallerShell>()
         .AddSingleton<SubmissionHandler>()

@@ -63,8 +63,8 @@ internal sealed class AgentGauges(
             "swarm.disk.free",
             () =>
             [
-                Tagged(DiskFailure.FreeBytes(options.State), "folder", "state"),
-                Tagged(DiskFailure.FreeBytes(options.Fabric.Root), "folder", "data"),
+                Tagged(DiskFailure.AvailableBytes(options.State), "folder", "state"),
+                Tagged(DiskFailure.AvailableBytes(options.Fabric.Root), "folder", "data"),
             ],
             "By",
             "Free space on the disks of the agent's folders.");

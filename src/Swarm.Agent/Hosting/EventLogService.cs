@@ -201,6 +201,14 @@ internal sealed class EventLogService(
                     loggers.CreateLogger<EventLogService>(), BrokerErrors.MajorityRemedy);
             }
 
+            // Without a majority, nats-server 2.15 says nothing about its streams. The agent must still take commands.
+            if (_hasReportedWait && EventLog.IsConnected && hosting.Replica is { IsOpen: true }
+                && BrokerErrors.IsOutage(e.InnerException))
+            {
+                EventLog.Open();
+                return;
+            }
+
             throw new SwarmException(e.Code, $"{e.Message}; {BrokerErrors.MajorityRemedy}", e);
         }
     }

@@ -5,7 +5,9 @@ namespace Swarm.Agent.Platform;
 /// <summary>Translates disk errors into user-facing exceptions.</summary>
 internal static class DiskFailure
 {
-    private const int NoSpace = 28;
+    /// <summary>ENOSPC.</summary>
+    internal const int NoSpace = 28;
+
     private const int OverQuota = 122;
     private const long MinFreeBytes = 1 << 20;
 
@@ -19,7 +21,8 @@ internal static class DiskFailure
     /// <exception cref="IOException">Less is free. A file system that reports nothing is tried.</exception>
     internal static void RequireRoom(string path, long sizeBytes)
     {
-        if (FreeBytes(path) is > 0 and long free && free < sizeBytes)
+        LogReserve.RequireRoom(path, sizeBytes);
+        if (AvailableBytes(path) is > 0 and long free && free < sizeBytes)
         {
             throw new IOException(Marshal.GetPInvokeErrorMessage(NoSpace), NoSpace);
         }
@@ -43,7 +46,8 @@ internal static class DiskFailure
         {
             return !IsNearlyFull(folder) ? Outage.FullDisk with { IsConfirmed = false }
                 : new DirectoryInfo(folder).EnumerateFiles("*", s_all).Sum(file => (double)file.Length)
-                    > 0.9 * new DriveInfo(folder).TotalSize ? Outage.Permanent : Outage.FullDisk;
+                    > 0.9 * (new DriveInfo(folder).TotalSize - LogReserve.SizeAt(folder))
+                    ? Outage.Permanent : Outage.FullDisk;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -60,16 +64,20 @@ internal static class DiskFailure
         IsFull(failure)
             ? new SwarmException(
                 ErrorCode.DiskFull,
-                $"the disk of '{Printable.Of(path)}' is full (errno {failure.HResult}, {FreeBytes(path)} bytes free); "
-                + "free some, or move fabric.root to another disk",
+                $"the disk of '{Printable.Of(path)}' is full (errno {failure.HResult}, {FreeBytes(path)} bytes free"
+                + (LogReserve.SizeAt(path) > 0 ? " beside the log's reserve" : "")
+                + "); free some, or move fabric.root to another disk",
                 failure)
             : new SwarmException(
                 ErrorCode.TransferFailed,
                 $"'{Printable.Of(path)}' cannot be written: {Printable.Of(failure.Message)}",
                 failure);
 
-    /// <summary>How many bytes are free on the disk of a path.</summary>
-    internal static long FreeBytes(string path)
+    /// <summary>How many bytes are free for work on the disk of a path, which excludes the log's reserve.</summary>
+    internal static long FreeBytes(string path) => Math.Max(0, LogReserve.RoomAt(path) ?? AvailableBytes(path));
+
+    /// <summary>How many bytes the file system of a path has free.</summary>
+    internal static long AvailableBytes(string path)
     {
         try
         {

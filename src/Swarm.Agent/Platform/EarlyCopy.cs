@@ -28,6 +28,7 @@ internal sealed class EarlyCopy : IDisposable
     {
         try
         {
+            LogReserve.RequireRoom(_path, chunk.Length);
             SparseFile.Append(_file.SafeFileHandle, chunk, _sizeBytes);
             _sizeBytes += chunk.Length;
             return true;
@@ -44,6 +45,7 @@ internal sealed class EarlyCopy : IDisposable
     {
         await using FileStream from = new(source, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         _file.SetLength(ConfirmedBytes);
+        LogReserve.RequireRoom(_path, from.Length - ConfirmedBytes);
         await ChunkedCopy.CopyRestAsync(from.SafeFileHandle, _file.SafeFileHandle, ConfirmedBytes, cancellationToken);
         await _file.DisposeAsync();
         File.Move(_path, target);

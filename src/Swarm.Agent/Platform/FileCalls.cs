@@ -37,6 +37,14 @@ internal static class FileCalls
             Nanoseconds(status[96..]));
     }
 
+    /// <summary>The number of the device that holds a path; null if it does not exist.</summary>
+    internal static ulong? DeviceOf(string path)
+    {
+        Span<byte> status = stackalloc byte[StatusSizeBytes];
+        return StatX(CurrentFolder, path, 0, BasicFields, ref status[0]) == 0
+            ? BinaryPrimitives.ReadUInt64LittleEndian(status[136..]) : null;
+    }
+
     /// <summary>Gives an open file the owner and group of a path, if that exists and has another owner.</summary>
     /// <exception cref="IOException">That is not permitted.</exception>
     internal static void CopyOwner(string path, FileStream file)

@@ -35,7 +35,7 @@ internal sealed class BackupSchedule(
     /// <summary>Runs until canceled, if there is a schedule.</summary>
     internal async Task RunAsync(JetStreamEventLog log, CancellationToken cancellationToken)
     {
-        await ScratchBroker.RemoveAsync(options.State, time);
+        await backups.RemoveScratchAsync(cancellationToken);
         int failures = 0;
 
         // The first pass takes no backup, since a new swarm has an empty log.

@@ -32,6 +32,9 @@ internal sealed class LogBackup
     internal IReadOnlyList<(string Name, long LastSequence)> Streams =>
         [.. Descriptions.Select(one => ((string)one["config"]!["name"]!, (long)one["state"]!["last_seq"]!))];
 
+    /// <summary>The size of the streams once they are restored.</summary>
+    internal long SizeBytes => Descriptions.Sum(one => (long?)one["state"]!["bytes"] ?? 0);
+
     private IEnumerable<JsonNode> Descriptions => _manifest["streams"]!.AsArray().OfType<JsonNode>();
 
     /// <summary>Takes a backup. The file appears only when it is complete and on disk.</summary>

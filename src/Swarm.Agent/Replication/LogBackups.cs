@@ -52,6 +52,10 @@ internal sealed class LogBackups(
                     BrokerFiles.OfReplica(options.State, server.Self.SinceMicros), cancellationToken);
                 admin = scratch.Admin;
             }
+            else if (await log.DescribeAsync(cancellationToken) is { } state)
+            {
+                DiskSpaceGuard.RequireRoom(options.State, 2 * state.SizeBytes);
+            }
 
             await LogBackup.CreateAsync(path, admin, log.Subjects, Swarm, time, cancellationToken);
             FileStream file = File.OpenRead(path);
@@ -65,24 +69,26 @@ internal sealed class LogBackups(
         JetStreamEventLog log, string path, CancellationToken cancellationToken) => ExclusivelyAsync(
         "the backup failed", () => CreateVerifiedAsync(log, path, cancellationToken), cancellationToken);
 
-    /// <summary>The same, in a file that is deleted when the result is disposed.</summary>
-    internal Task<Stream> OpenVerifiedAsync(JetStreamEventLog log, CancellationToken cancellationToken) =>
-        ExclusivelyAsync<Stream>(
-        "the backup failed",
-        async () =>
-        {
-            string path = Path.Combine(options.State, "backup.tar");
-            try
-            {
-                await CreateVerifiedAsync(log, path, cancellationToken);
-                return File.OpenRead(path);
-            }
-            finally
-            {
-                File.Delete(path);
-            }
-        },
+    /// <summary>Proves that this agent could recover from a backup, by restoring it as a recovery does.</summary>
+    /// <exception cref="SwarmException">It could not.</exception>
+    internal Task<LogBackup> VerifyAsync(string path, CancellationToken cancellationToken) => ExclusivelyAsync(
+        "the backup cannot be restored here",
+        () => RestoreOnScratchAsync(path, options.Broker.ForReplica().Executable, cancellationToken),
         cancellationToken);
+
+    /// <summary>Deletes the temporary server that a killed process may have left.</summary>
+    internal async Task RemoveScratchAsync(CancellationToken cancellationToken)
+    {
+        await hosting.Maintenance.WaitAsync(cancellationToken);
+        try
+        {
+            await ScratchBroker.RemoveAsync(options.State, time);
+        }
+        finally
+        {
+            hosting.Maintenance.Release();
+        }
+    }
 
     /// <summary>Replaces the log with a backup, after saving the current one.</summary>
     /// <param name="log">The current log.</param>
@@ -189,9 +195,15 @@ internal sealed class LogBackups(
             ?? throw new NatsException("the log is unavailable; see 'swarm pool status'");
         DiskSpaceGuard.RequireRoom(Path.GetDirectoryName(path)!, 2 * state.SizeBytes);
         await LogBackup.CreateAsync(path, admin, log.Subjects, Swarm, time, cancellationToken);
+        return await RestoreOnScratchAsync(path, hosting.Executable, cancellationToken);
+    }
+
+    private async Task<LogBackup> RestoreOnScratchAsync(
+        string path, string? executable, CancellationToken cancellationToken)
+    {
         LogBackup backup = await LogBackup.OpenAsync(path, cancellationToken);
-        DiskSpaceGuard.RequireRoom(options.State, 2 * state.SizeBytes);
-        await using ScratchBroker scratch = NewScratch();
+        DiskSpaceGuard.RequireRoom(options.State, 2 * backup.SizeBytes);
+        await using ScratchBroker scratch = new(options, executable, identity.Credentials, hosting.LogName, time);
         await scratch.LoadAsync(backup, cancellationToken);
         return backup;
     }
@@ -240,7 +252,29 @@ internal sealed class LogBackups(
         }
         else
         {
-            await backup.RestoreAsync(new JetStreamAdmin(log.Connection), 1, cancellationToken);
+            await ReplaceStoreAsync(log, backup, cancellationToken);
+        }
+    }
+
+    private async Task ReplaceStoreAsync(JetStreamEventLog log, LogBackup backup, CancellationToken cancellationToken)
+    {
+        BrokerProcess broker = hosting.Standalone ?? throw new NatsException("this agent runs no broker");
+        await using (ScratchBroker scratch = NewScratch())
+        {
+            await scratch.LoadAsync(backup, cancellationToken);
+            await scratch.StopAsync();
+            await broker.ChangeStoppedAsync(scratch.MoveStoreTo, cancellationToken);
+        }
+
+        long began = time.GetTimestamp();
+        while (await log.DescribeAsync(cancellationToken) is null)
+        {
+            if (time.GetElapsedTime(began) > options.Broker.StartLimit)
+            {
+                throw new NatsException("the broker did not start on the restored log");
+            }
+
+            await PollPause.WaitAsync(began, time, cancellationToken);
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class LogHosting(
 
     /// <summary>The nats-server for this agent's copy. An older one may misread a store that a replica wrote.</summary>
     internal string? Executable => IsReplicated || directory.Current.Survivor is not null
-        ? BrokerExecutable.OfReplica(options.Broker) : options.Broker.Executable;
+        ? options.Broker.ForReplica().Executable : options.Broker.Executable;
 
     private SemaphoreSlim Stopping { get; } = new(1);
 

@@ -50,14 +50,14 @@ public static class LogRecovery
             using AgentIdentity identity = AgentIdentity.Load(
                 IdentityFolder.OfAgent(options.State), options.Id, OfflineIssuance.Rules, NullLogger.Instance, time);
             await using ScratchBroker scratch = new(
-                options, BrokerExecutable.OfReplica(options.Broker), identity, LogHosting.ReadLogName(options), time);
+                options, options.Broker.ForReplica().Executable, identity, LogHosting.ReadLogName(options), time);
             (long sequence, DateTimeOffset last) = files is null
                 ? await LoadBackupAsync(scratch, source, cancellationToken)
                 : await scratch.LoadAsync(files, cancellationToken);
             if (commit)
             {
                 await scratch.StopAsync();
-                Install(scratch.Files.Store, new BrokerFiles(options.State), own.ClientPort);
+                Install(scratch, new BrokerFiles(options.State), own.ClientPort);
 
                 // The commit point: until the set is saved, this agent is a replica and ignores the new store.
                 ReplicaSet recovered = set.RecoveredBy(own, time.GetUtcNow().ToUnixTimeMilliseconds() * 1000);
@@ -106,17 +106,10 @@ public static class LogRecovery
     }
 
     // Any store of a single broker here is from before the replication. Firewalls admit the replica's port already.
-    private static void Install(string store, BrokerFiles broker, int port)
+    private static void Install(ScratchBroker scratch, BrokerFiles broker, int port)
     {
         broker.Prepare();
-        Directory.Delete(broker.Store, recursive: true);
-        Directory.Move(store, broker.Store);
-        foreach (string path in Directory.GetFileSystemEntries(broker.Folder, "*", SearchOption.AllDirectories))
-        {
-            using OpenInode inode = new(path);
-            inode.Sync();
-        }
-
+        scratch.MoveStoreTo(broker);
         DurableFile.Replace(Path.Combine(broker.Folder, "port"), $"{port}");
     }
 

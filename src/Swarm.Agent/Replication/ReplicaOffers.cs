@@ -82,6 +82,11 @@ internal sealed class ReplicaOffers(
             GrantProof = GrantProof.Create(identity.Credentials, routes.Settings.Time),
             LostMicros = hosting.LostReplicaIn(directory.Current)?.SinceMicros ?? 0,
         };
+        if (LogReserve.RoomAt(options.State) is { } roomBytes)
+        {
+            reply.LogRoomBytes = roomBytes;
+        }
+
         if (reply.GrantProof.Length > 0 || directory.Current.Planner == options.Name)
         {
             reply.Indirect.AddRange(
@@ -106,8 +111,7 @@ internal sealed class ReplicaOffers(
             throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
         }
 
-        BrokerExecutable executable = await BrokerExecutable.FindAsync(
-            BrokerExecutable.OfReplica(options.Broker), options.Broker.StartLimit, cancellationToken);
+        BrokerExecutable executable = await BrokerExecutable.FindAsync(options.Broker.ForReplica(), cancellationToken);
         if (executable.Version < s_minimumVersion)
         {
             throw Refuse(

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Platform;
@@ -48,15 +47,14 @@ internal sealed class ReplicaServer : IAsyncDisposable
         {
             Cluster = () => ClusterOf(directory.Current),
         };
-        BrokerOptions broker = options.Broker with
+        BrokerOptions broker = options.Broker.ForReplica() with
         {
-            Executable = BrokerExecutable.OfReplica(options.Broker),
             Port = self.ClientPort,
             AcceptDataLoss = options.AcceptDataLoss,
         };
         Process = new BrokerProcess(broker, files, endpoint, loggers.CreateLogger<BrokerProcess>(), time)
         {
-            ReserveBytes = DiskSpaceGuard.ReserveOf(new DriveInfo(Folder).TotalSize),
+            FloorBytes = LogReserve.FloorOf(new DriveInfo(Folder).TotalSize),
         };
         Admin = new JetStreamAdmin(_admin = Connect(_adminCertificate));
         System = new JetStreamAdmin(_system = Connect(_systemCertificate));

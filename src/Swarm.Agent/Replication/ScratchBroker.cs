@@ -1,18 +1,24 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.JetStream;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Identity;
 
 namespace Swarm.Agent.Replication;
 
 /// <summary>
-/// A temporary single server on loopback, which admits only this agent. It tests a backup, or reads the store of a
-/// replica that has no quorum. A state folder has one at a time, and disposal deletes it.
+/// A temporary single server on loopback, which admits only this agent. It turns a backup into a store, or reads the
+/// store of a replica that has no quorum. A state folder has one at a time, and disposal deletes it.
 /// </summary>
+/// <remarks>
+/// It syncs nothing. A single nats-server 2.15 would sync each entry of a backup that it restores, and 2.15.1 then
+/// gives the restore up as stalled.
+/// </remarks>
 internal sealed class ScratchBroker(
     AgentOptions options, string? executable, AgentIdentity identity, string logName, TimeProvider time)
     : IAsyncDisposable
@@ -41,7 +47,18 @@ internal sealed class ScratchBroker(
     {
         await RemoveAsync(options.State, time);
         await StartAsync(cancellationToken);
-        await backup.RestoreAsync(Admin, 1, cancellationToken);
+        try
+        {
+            await backup.RestoreAsync(Admin, 1, cancellationToken);
+        }
+        catch (NatsJSApiException refused)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"nats-server {_connection!.Client.ServerInfo?.Version} cannot restore the backup ({refused.Message}): "
+                + "give this host the version of the host that made it, for example by running install.sh again",
+                refused);
+        }
     }
 
     /// <summary>Copies a replica's store, which stays unchanged, and returns its last entry.</summary>
@@ -91,6 +108,26 @@ internal sealed class ScratchBroker(
         await (process?.StopAsync(evenIfUsed: true, CancellationToken.None) ?? Task.CompletedTask);
     }
 
+    /// <summary>Durably replaces the store of a single broker with this one. Both servers must be stopped.</summary>
+    internal void MoveStoreTo(BrokerFiles broker)
+    {
+        foreach (string path in Directory.GetFileSystemEntries(Files.Store, "*", SearchOption.AllDirectories))
+        {
+            Sync(path);
+        }
+
+        Sync(Files.Store);
+        Directory.Delete(broker.Store, recursive: true);
+        Directory.Move(Files.Store, broker.Store);
+        Sync(broker.Folder);
+
+        static void Sync(string path)
+        {
+            using OpenInode inode = new(path);
+            inode.Sync();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
@@ -107,7 +144,8 @@ internal sealed class ScratchBroker(
             Files,
             new BrokerEndpoint(identity, IPAddress.Loopback, "127.0.0.1", logName),
             NullLogger<BrokerProcess>.Instance,
-            time);
+            time,
+            isTemporary: true);
         BrokerAccess access = await _process.StartAsync(cancellationToken);
         _connection = new BrokerConnection(access, identity.Agent, NullLogger.Instance, time);
         await _connection.ConnectAsync(cancellationToken);

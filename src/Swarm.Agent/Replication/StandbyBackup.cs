@@ -10,8 +10,8 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Replication;
 
 /// <summary>
-/// Keeps a backup at the standby until the log is replicated. The broker's host tests each backup on a temporary
-/// server, and the standby compares its checksums before it replaces the previous one.
+/// Keeps a backup at the standby until the log is replicated. The standby restores each backup on a temporary
+/// server of its own before it replaces the previous one.
 /// </summary>
 internal sealed class StandbyBackup(
     AgentOptions options,
@@ -32,11 +32,14 @@ internal sealed class StandbyBackup(
 
     private readonly string _path = PathIn(options.State);
     private long _lastSequence;
+    private volatile bool _isVerified;
 
     internal bool IsStandby => directory.Current.Plan?.Standby?.Agent == options.Name;
 
-    /// <summary>When the backup was begun, which can be long before it arrived; null if there is none.</summary>
-    internal DateTimeOffset? TakenAt => File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
+    /// <summary>
+    /// When the backup was begun, which can be long before it arrived; null unless this process has restored it.
+    /// </summary>
+    internal DateTimeOffset? VerifiedAt => _isVerified && File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
 
     /// <summary>Why the latest attempt failed; null if it succeeded.</summary>
     internal string? Failure { get; private set; }
@@ -61,11 +64,17 @@ internal sealed class StandbyBackup(
                     File.Delete(_path);
                 }
                 else if (Source is { } host && await log.DescribeAsync(cancellationToken) is { } state
-                    && (state.LastSequence != _lastSequence || TakenAt is null))
+                    && (state.LastSequence != _lastSequence || VerifiedAt is null))
                 {
                     long began = time.GetTimestamp();
                     await FetchAsync(host, state.SizeBytes, cancellationToken);
                     pause = new[] { s_interval, time.GetElapsedTime(began) * PauseFactor }.Max();
+                }
+                else if (IsStandby && !_isVerified && File.Exists(_path))
+                {
+                    // An earlier process left it, and may have had another nats-server.
+                    await backups.VerifyAsync(_path, cancellationToken);
+                    (_isVerified, Failure) = (true, null);
                 }
             }
             catch (Exception e) when (e is SwarmException or IOException or UnauthorizedAccessException
@@ -95,7 +104,7 @@ internal sealed class StandbyBackup(
         }
 
         await using Stream file = directory.Current.Plan?.Standby?.Agent == caller.Text
-            ? await backups.OpenVerifiedAsync(log, cancellationToken)
+            ? await backups.TakeAsync(log, cancellationToken)
             : throw new SwarmException(ErrorCode.NotAllowed, $"{caller} is not the standby of the log");
         await foreach (BackupChunk chunk in BackupChunks.ReadAsync(file, cancellationToken))
         {
@@ -114,13 +123,13 @@ internal sealed class StandbyBackup(
             await DurableFile.ReplaceAsync(
                 unverified,
                 file => peers.BackupAsync(AgentId.Parse(host.Agent), host.Endpoint, file, timeout, cancellationToken));
-            LogBackup backup = await LogBackup.OpenAsync(unverified, cancellationToken);
+            LogBackup backup = await backups.VerifyAsync(unverified, cancellationToken);
             File.SetLastWriteTimeUtc(unverified, backup.Created.UtcDateTime);
             hosting.SaveLogName();
             directory.Save();
             DurableFile.Rename(unverified, _path);
             bool isNews = _lastSequence == 0 || Failure is not null;
-            (_lastSequence, Failure) = (backup.Streams[0].LastSequence, null);
+            (_lastSequence, _isVerified, Failure) = (backup.Streams[0].LastSequence, true, null);
             if (isNews)
             {
                 Log.BackedUp(logger, _lastSequence, _path);

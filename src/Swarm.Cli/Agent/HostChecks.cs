@@ -20,7 +20,6 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     private const int DefaultPort = 7411;
 
     private static readonly TimeSpan s_toolTimeout = TimeSpan.FromSeconds(10);
-    private static readonly Version s_oldestBroker = new(2, 9);
     private static readonly DateTimeOffset s_plausible = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private AgentOptions Options { get; } = AgentHost.OptionsOf(config.Settings.Configuration);
@@ -191,20 +190,16 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
 
     private async Task<DoctorFinding> BrokerAsync(CancellationToken cancellationToken)
     {
-        string? output = Options.Broker.FindExecutable() is { } program
-            ? await ProbeAsync(program, "--version", cancellationToken) : null;
-        string[] words = output?.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
-        string? number = words.Select(word => word.TrimStart('v')).FirstOrDefault(
-            word => System.Version.TryParse(word, out _));
-        return output is null ? DoctorFinding.Error(
-            "nats-server",
-            "not found; install it (Debian: apt-get install nats-server; without root: Swarm's install.sh) or name a "
-            + "broker by its URL")
-            : number is null ? DoctorFinding.Note("nats-server", $"printed '{output.Trim()}', which is not a version")
-            : System.Version.Parse(number) < s_oldestBroker ? DoctorFinding.Error(
-                "nats-server", $"{number} is older than {s_oldestBroker}; install a newer one")
-            : BrokerAdvisory.For(number) is { } advisory ? DoctorFinding.Note("nats-server", advisory)
-            : DoctorFinding.Ok("nats-server", number);
+        try
+        {
+            string number = (await BrokerExecutable.FindAsync(Options.Broker, cancellationToken)).Version.ToString();
+            return BrokerAdvisory.For(number) is { } advisory
+                ? DoctorFinding.Note("nats-server", advisory) : DoctorFinding.Ok("nats-server", number);
+        }
+        catch (SwarmException missing)
+        {
+            return DoctorFinding.Error("nats-server", missing.Message);
+        }
     }
 
     private static async Task<DoctorFinding> DotnetAsync(CancellationToken cancellationToken)

@@ -27,7 +27,7 @@ internal static class BackupCommand
         Argument<FileInfo> file = new("FILE") { Description = "A file from 'swarm pool backup'" };
         Option<bool> force = new("--force")
         {
-            Description = "Discard everything that has happened since the backup; without it the file is only verified",
+            Description = "Discard all that has happened since the backup; without it only its checksums are compared",
         };
         return binder.Bind(
             new Command(

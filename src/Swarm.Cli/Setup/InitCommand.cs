@@ -90,7 +90,7 @@ internal static class InitCommand
         bool hasAuthority = Directory.Exists(authority);
         bool isRepeated = hasAuthority && config.IsRemembered && !HostEnrolment.HasSeeds(config.StateFolder);
         return setup.Options.Join.Count > 0 ? "A founder joins nobody. Remove the setting 'join', or use 'swarm join'."
-            : setup.Options is { Pool.Url: null } own && own.Broker.FindExecutable() is null
+            : setup.Options is { Pool.Url: null } own && own.Broker.FindExecutables() is []
                 ? "The first host needs nats-server. Install it, or name it with --set broker.executable=PATH."
             : isRepeated ? null
             : HostEnrolment.IsEnrolled(config.StateFolder)

@@ -8,7 +8,7 @@ internal static class ThisProgram
     /// <summary>The command line that runs it.</summary>
     internal static IReadOnlyList<string> Command { get; } = SelfExecutable.CommandPrefix();
 
-    /// <summary>The host's broker, or else the one that was deployed with the program; null if there is none.</summary>
-    internal static string? Broker => SystemTool.Find("nats-server")
-        ?? Directory.EnumerateFiles(AppContext.BaseDirectory, "nats-server").FirstOrDefault();
+    /// <summary>The broker that was installed with the program, or else the host's; null if there is none.</summary>
+    internal static string? Broker => Directory.EnumerateFiles(AppContext.BaseDirectory, "nats-server").FirstOrDefault()
+        ?? SystemTool.Find("nats-server");
 }

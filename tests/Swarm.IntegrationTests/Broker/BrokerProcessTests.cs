@@ -351,7 +351,7 @@ public sealed class BrokerProcessTests
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => broker.StartAsync(None));
 
         Assert.Equal(ErrorCode.BrokerUnavailable, refused.Code);
-        Assert.Contains("apt-get install nats-server", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("install.sh", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', refused.Message);
     }
 

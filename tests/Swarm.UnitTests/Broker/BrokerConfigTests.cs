@@ -37,43 +37,40 @@ public sealed class BrokerConfigTests : IDisposable
     public void Unrecognized_output_has_no_version(string output) => Assert.Null(BrokerExecutable.ReadVersion(output));
 
     [Theory]
-    [InlineData("own", "own/nats-server")]
-    [InlineData("host", "own/nats-server", "host/nats-server")]
-    [InlineData("own", "own/nats-server", "own/nats-server.preferred", "host/nats-server")]
-    public void The_server_beside_swarm_comes_last_unless_it_is_marked(string expected, params string[] files)
+    [InlineData(null, "2.15.1", "own")]
+    [InlineData("2.9.10", null, "host")]
+    [InlineData("2.9.10", "2.15.1", "own")]
+    [InlineData("2.15.4", "2.15.1", "host")]
+    [InlineData("2.10.27", "broken", "host")]
+    [InlineData("2.8.4", "2.15.1", "own")]
+    public async Task The_newer_of_the_hosts_server_and_the_one_beside_swarm_runs(
+        string? ofHost, string? own, string expected)
     {
         DirectoryInfo root = Directory.CreateTempSubdirectory("swarm-search-");
         try
         {
-            string host = root.CreateSubdirectory("host").FullName;
-            string own = root.CreateSubdirectory("own").FullName;
-            Array.ForEach(files, file => File.WriteAllText($"{root}/{file}", ""));
+            string[] found = BrokerOptions.Search(Provide("host", ofHost), Provide("own", own));
 
-            Assert.Equal($"{root}/{expected}/nats-server", BrokerOptions.Search(host, own));
+            BrokerExecutable chosen =
+                await BrokerExecutable.NewestAsync(found, TimeSpan.FromMinutes(1), CancellationToken.None);
+
+            Assert.Equal($"{root}/{expected}/nats-server", chosen.Path);
         }
         finally
         {
             root.Delete(recursive: true);
         }
-    }
 
-    [Theory]
-    [InlineData("2.10.22", "packed")]
-    [InlineData("2.10.23", "host")]
-    public async Task A_replica_takes_the_tarballs_server_only_if_the_hosts_is_too_old(string version, string expected)
-    {
-        DirectoryInfo root = Directory.CreateTempSubdirectory("swarm-search-");
-        try
+        string Provide(string name, string? version)
         {
-            await File.WriteAllTextAsync($"{root}/host", $"#!/bin/sh\necho nats-server: v{version}\n");
-            File.SetUnixFileMode($"{root}/host", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+            string folder = root.CreateSubdirectory(name).FullName;
+            if (version is not null)
+            {
+                File.WriteAllText($"{folder}/nats-server", $"#!/bin/sh\necho nats-server: v{version}\n");
+                File.SetUnixFileMode($"{folder}/nats-server", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+            }
 
-            Assert.Equal($"{root}/{expected}", await BrokerExecutable.ChooseForReplicaAsync(
-                $"{root}/host", $"{root}/packed", TimeSpan.FromMinutes(1), CancellationToken.None));
-        }
-        finally
-        {
-            root.Delete(recursive: true);
+            return folder;
         }
     }
 

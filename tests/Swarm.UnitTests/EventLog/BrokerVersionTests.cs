@@ -21,14 +21,13 @@ public sealed class BrokerVersionTests
                 is AppendOutcome.Unknown);
 
     [Theory]
-    [InlineData("2.10.29", false)]
-    [InlineData("2.11.0", true)]
-    [InlineData("2.11.14", true)]
-    [InlineData("2.11.15", false)]
+    [InlineData("2.9.10", true)]
+    [InlineData("2.10.29", true)]
     [InlineData("2.12.5-RC.1", true)]
-    [InlineData("2.12.6", false)]
+    [InlineData("2.15.0", false)]
+    [InlineData("2.16.0-RC.1", false)]
     [InlineData(null, false)]
-    public void Releases_that_bypass_publish_permissions_get_a_warning(string? version, bool warns) =>
+    public void Releases_before_the_supported_line_get_a_warning(string? version, bool warns) =>
         Assert.Equal(warns, BrokerAdvisory.For(version) is not null);
 
     [Fact]

@@ -28,6 +28,7 @@ internal sealed class DataRequestHandler(
     CopyFinder copies,
     ContentAccess access,
     LeftoverIndex leftovers,
+    LogRoom logRoom,
     UploadReplicator replicator)
 {
     private const int MaxNamed = 10;
@@ -58,6 +59,7 @@ internal sealed class DataRequestHandler(
                             + "higher quota");
                     }
 
+                    LogReserve.RequireRoom(path, chunk.Content.Length);
                     await file.WriteAsync(chunk.Content.Memory, cancellationToken);
                 }
             }
@@ -309,6 +311,7 @@ internal sealed class DataRequestHandler(
         await using Stream content = store.TryOpen(digest)
             ?? throw new SwarmException(
                 ErrorCode.InputMissing, $"content {digest.Short} was removed during the upload");
+        await logRoom.TakeAsync(sizeBytes, cancellationToken);
         await eventLog.PutAsync(digest, content, cancellationToken);
         return "";
     }

@@ -140,10 +140,10 @@ internal sealed class HostHealth(
     {
         if (standby.Failure is { } failure && log.IsConnected)
         {
-            yield return Problem(Backup, _name, $"the standby {_name} cannot fetch a backup of the log", failure);
+            yield return Problem(Backup, _name, $"the standby {_name} cannot keep a usable backup of the log", failure);
         }
 
-        if (standby.TakenAt is { } at)
+        if (standby.VerifiedAt is { } at)
         {
             yield return Problem(
                 Backup,
@@ -151,6 +151,19 @@ internal sealed class HostHealth(
                 $"{_name} keeps a verified backup of the log, of {at:u}",
                 $"'swarm pool recover' continues from it if {replicas.Current.Planner} is lost").AsNote();
         }
+    }
+
+    // Swarm's own commands need the log, which may have stopped once its reserve is spent.
+    private static string GetDiskRemedy(string folder)
+    {
+        const string Commands = "'swarm campaign delete' and 'swarm data gc'";
+        if (!LogReserve.IsSpentAt(folder))
+        {
+            return $"free space there, for example with {Commands}";
+        }
+
+        return $"the log's reserve is used up too: remove {LogReserve.SizeAt(folder) >> 21} MiB of other files from "
+            + $"that disk, or enlarge it; the log then goes on, and {Commands} free more";
     }
 
     private List<HealthFinding> CheckDisks()
@@ -163,14 +176,12 @@ internal sealed class HostHealth(
             try
             {
                 DriveInfo disk = new(folder);
-                if (DiskCheck.IsLow(disk.AvailableFreeSpace, disk.TotalSize) && reported != disk.TotalSize)
+                long freeBytes = DiskFailure.FreeBytes(folder);
+                if (DiskCheck.IsLow(freeBytes, disk.TotalSize) && reported != disk.TotalSize)
                 {
                     reported = disk.TotalSize;
                     findings.Add(Problem(
-                        Disk,
-                        _name,
-                        $"{what} has {disk.AvailableFreeSpace >> 20} MiB of disk space left",
-                        "free space there, for example with 'swarm campaign delete' and 'swarm data gc'"));
+                        Disk, _name, $"{what} has {freeBytes >> 20} MiB of disk space left", GetDiskRemedy(folder)));
                 }
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -30,6 +30,11 @@ internal sealed class BrokerLauncher(
     /// <summary>The cluster settings in the configuration that was written last.</summary>
     internal ClusterConfig? Cluster { get; private set; }
 
+    /// <summary>Whether the store is temporary, so that no write to it has to be synced.</summary>
+    internal bool IsTemporary { get; init; }
+
+    private bool SyncsAlways => Executable.SupportsSyncAlways && !IsTemporary;
+
     private BrokerExecutable Executable => _executable ?? throw new InvalidOperationException("prepare it first");
 
     private string Url => endpoint.UrlOf(Port);
@@ -41,7 +46,7 @@ internal sealed class BrokerLauncher(
     internal async Task PrepareAsync(CancellationToken cancellationToken)
     {
         files.Prepare();
-        _executable = await BrokerExecutable.FindAsync(options.Executable, options.StartLimit, cancellationToken);
+        _executable = await BrokerExecutable.FindAsync(options, cancellationToken);
 
         // Write the port file before the durability check, which syncs the file system.
         files.Port();
@@ -114,7 +119,7 @@ internal sealed class BrokerLauncher(
     {
         // Trust the setting that the server reports, not the one in the configuration file.
         BrokerDurability durability =
-            !Executable.SupportsSyncAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
+            !SyncsAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
                 ? _planned!
                 : AcceptOrRefuse($"nats-server {Executable.Version} does not confirm sync_interval: always");
         return new BrokerAccess(Url, Token: null, durability)
@@ -178,7 +183,7 @@ internal sealed class BrokerLauncher(
         }
 
         long? limit = options.MaxStoreBytes ?? _defaultStoreBytes;
-        BrokerConfig config = new(endpoint, Port, Executable.SupportsSyncAlways, limit, users) { Cluster = Cluster };
+        BrokerConfig config = new(endpoint, Port, SyncsAlways, limit, users) { Cluster = Cluster };
         files.WriteConfig(config.Render(files));
     }
 
@@ -207,13 +212,18 @@ internal sealed class BrokerLauncher(
             : throw new SwarmException(
                 ErrorCode.NotDurable,
                 $"a power cut could lose acknowledged broker writes ({reason}): keep the state folder on a local "
-                + "ext4 file system, install nats-server 2.10 or later, or pass --accept-data-loss");
+                + "ext4 file system, run Swarm's install.sh for a newer nats-server, or pass --accept-data-loss");
 
     private async Task<string?> GetAdoptionRefusalReasonAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         if (!await IsReadyInTimeAsync(server, cancellationToken))
         {
             return "it does not answer";
+        }
+
+        if (await Probe.VersionAsync(server.Pid, cancellationToken) is { } running && running < Executable.Version)
+        {
+            return $"it is nats-server {running}, and {Executable.Version} is installed";
         }
 
         if (files.HasLegacyLayout)
@@ -227,7 +237,7 @@ internal sealed class BrokerLauncher(
             return "it rejects this agent's certificate";
         }
 
-        return !Executable.SupportsSyncAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
+        return !SyncsAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
             ? null
             : "it does not sync every write";
     }

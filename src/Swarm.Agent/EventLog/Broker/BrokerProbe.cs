@@ -41,6 +41,10 @@ internal sealed class BrokerProbe(BrokerFiles files, TimeProvider time) : IDispo
     internal async Task<bool> IsResponsiveAsync(int pid, CancellationToken cancellationToken) =>
         await QueryAsync(pid, "jsz", cancellationToken) is { } report && (bool?)report["disabled"] != true;
 
+    /// <summary>The server's version; null if it does not respond.</summary>
+    internal async Task<Version?> VersionAsync(int pid, CancellationToken cancellationToken) =>
+        BrokerExecutable.ReadVersion($": v{(await QueryAsync(pid, "varz", cancellationToken))?["version"]}");
+
     /// <summary>Whether the server reports that it syncs every write.</summary>
     internal async Task<bool> SyncsAlwaysAsync(int pid, CancellationToken cancellationToken)
     {

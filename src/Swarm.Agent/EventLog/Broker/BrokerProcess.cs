@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.EventLog.Broker;
@@ -16,6 +17,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CountInterval = TimeSpan.FromMinutes(1);
 
+    private readonly bool _isTemporary;
     private readonly BrokerOptions _options;
     private readonly BrokerFiles _files;
     private readonly BrokerLauncher _launcher;
@@ -27,6 +29,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
 
     private volatile ServerProcess? _server;
+    private LogReserve? _reserve;
     private Task _watching = Task.CompletedTask;
     private (long Trust, Digest Certificate, int Users, long Admitted) _loaded;
     private long _admitted;
@@ -47,15 +50,16 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
     internal BrokerProcess(
         BrokerOptions options, BrokerFiles files, BrokerEndpoint endpoint, ILogger<BrokerProcess> log,
-        TimeProvider time)
+        TimeProvider time, bool isTemporary = false)
     {
+        _isTemporary = isTemporary;
         _options = options;
         _files = files;
         _endpoint = endpoint;
         _users = new BrokerUsers(_files.Users, endpoint.Identity.Trust);
         _log = log;
         _time = time;
-        _launcher = new BrokerLauncher(options, _files, endpoint, log, time);
+        _launcher = new BrokerLauncher(options, _files, endpoint, log, time) { IsTemporary = isTemporary };
     }
 
     /// <summary>The connection settings; null until the broker has started.</summary>
@@ -71,9 +75,9 @@ internal sealed class BrokerProcess : IAsyncDisposable
     internal Task Watching => _watching;
 
     /// <summary>With less free space the server is stopped, until twice as much is free. 0 for never.</summary>
-    internal long ReserveBytes { get; init; }
+    internal long FloorBytes { get; init; }
 
-    /// <summary>Whether the server is stopped because of <see cref="ReserveBytes"/>.</summary>
+    /// <summary>Whether the server is stopped because of <see cref="FloorBytes"/>.</summary>
     internal bool IsOutOfSpace { get; private set; }
 
     /// <summary>The number of restarts.</summary>
@@ -100,6 +104,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
 
         _server = server;
+        _reserve ??= _isTemporary ? null : new LogReserve(_files.Folder);
         _isConfigCurrent = true;
         LogDurability(Access.Durability);
         _watching = WatchAsync(_stopping.Token);
@@ -148,6 +153,25 @@ internal sealed class BrokerProcess : IAsyncDisposable
     /// </summary>
     internal Task RefreshAsync(CancellationToken cancellationToken) =>
         _server is { HasEnded: false } server ? FollowTrustAsync(server, cancellationToken) : Task.CompletedTask;
+
+    /// <summary>Stops the server for a change of its files, and then lets it be restarted.</summary>
+    internal async Task ChangeStoppedAsync(Action<BrokerFiles> change, CancellationToken cancellationToken)
+    {
+        await _reloadLock.WaitAsync(cancellationToken);
+        try
+        {
+            if (Interlocked.Exchange(ref _server, null) is { } server)
+            {
+                await _launcher.StopAsync(server, cancellationToken);
+            }
+
+            change(_files);
+        }
+        finally
+        {
+            _reloadLock.Release();
+        }
+    }
 
     /// <summary>Kills the server if it still is this process. It is restarted like a crashed one.</summary>
     internal void Kill(int pid)
@@ -207,6 +231,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _disposed = true;
         _server?.Dispose();
         _server = null;
+        _reserve?.Dispose();
         _launcher.Dispose();
         _reloadLock.Dispose();
         _stopping.Dispose();
@@ -266,13 +291,13 @@ internal sealed class BrokerProcess : IAsyncDisposable
     {
         try
         {
-            long freeBytes = ReserveBytes == 0 ? 0 : new DriveInfo(_files.Folder).AvailableFreeSpace;
-            if (!IsOutOfSpace && freeBytes < ReserveBytes)
+            long freeBytes = FloorBytes == 0 ? 0 : LogReserve.ProvideFor(_files.Folder);
+            if (!IsOutOfSpace && freeBytes < FloorBytes)
             {
                 IsOutOfSpace = true;
-                Log.OutOfSpace(_log, _files.Folder, (2 * ReserveBytes) >> 20);
+                Log.OutOfSpace(_log, _files.Folder, (2 * FloorBytes) >> 20);
             }
-            else if (freeBytes >= 2 * ReserveBytes)
+            else if (freeBytes >= 2 * FloorBytes)
             {
                 IsOutOfSpace = false;
             }
@@ -316,7 +341,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         try
         {
             // A concurrent admission may have reloaded it already.
-            if (!IsUpToDate(isDue))
+            if (server == _server && !IsUpToDate(isDue))
             {
                 await ReloadAsync(server, cancellationToken);
             }

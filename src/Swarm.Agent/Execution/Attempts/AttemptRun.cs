@@ -53,11 +53,12 @@ internal sealed class AttemptRun(
         }
 
         PluginSession session = new(attempt, plugin, cancellationToken);
+        using ReserveWatch reserve = ReserveWatch.OfStep(attempt.Workspace.Root, attempt.Spec.StartsOnce, interruption);
         try
         {
             return ExpansionRun.Handles(attempt.Spec)
                 ? await new ExpansionRun(attempt, attempt.TrackTransfers()).RunAsync(plugin, cancellationToken)
-                : await RunStagesAsync(session, interruption, cancellationToken);
+                : await RunStagesAsync(session, reserve.Token, cancellationToken);
         }
         catch (Exception failure) when (OutcomeOf(failure) is { } outcome)
         {
@@ -66,6 +67,11 @@ internal sealed class AttemptRun(
         catch (OperationCanceledException cancellation)
         {
             session.MeasureCanceled(cancellation);
+            if (reserve.HasStopped)
+            {
+                return YieldToLog();
+            }
+
             throw;
         }
         finally
@@ -109,12 +115,26 @@ internal sealed class AttemptRun(
             return new AttemptResult(LeftoverKeeper.KeepWork(attempt, ran.Staged, failure));
         }
 
+        // A program can fill the reserve and end between two checks. What cannot be made again is kept even then.
+        if (!attempt.Spec.StartsOnce && attempt.Workspace.IsCreated && LogReserve.IsSpentAt(attempt.Workspace.Root)
+            && DiskFailure.OwnBytesOf(attempt.Workspace.Root) > ReserveWatch.SlackBytes)
+        {
+            return YieldToLog();
+        }
+
         string? changedInput = await _collect.FindChangedInputAsync(ran, cancellationToken);
         return await TraceAsync("keep", async () =>
         {
             CollectedOutputs outputs = await _collect.CollectAsync(ran, changedInput, cancellationToken);
             return await _publish.ExportAsync(outputs, cancellationToken);
         });
+    }
+
+    private AttemptResult YieldToLog()
+    {
+        string message = ReserveWatch.ErrorAt(attempt.Workspace.Root).Message;
+        Outage outage = attempt.Services.DiskNeeds.Add(attempt.Workspace, message);
+        return new AttemptResult(attempt.Failed(ErrorCode.DiskFull, message) with { Outage = outage });
     }
 
     private async ValueTask<T> TraceAsync<T>(string name, Func<ValueTask<T>> stage)

@@ -14,14 +14,22 @@ internal sealed class DiskNeeds(TimeProvider time)
 
     private readonly ConcurrentDictionary<ActivityId, (long Bytes, long At, string Message)> _needs = [];
 
-    /// <summary>Notes that a workspace could not grow.</summary>
-    internal void Add(Workspace workspace, string message) =>
-        _needs[workspace.Order.Activity] = (DiskFailure.OwnBytesOf(workspace.Root), time.GetTimestamp(), message);
+    /// <summary>Notes that a workspace could not grow, and returns what its activity waits for.</summary>
+    internal Outage Add(Workspace workspace, string message)
+    {
+        Outage outage = DiskFailure.OutageOf(workspace.Root);
+        if (outage == Outage.FullDisk)
+        {
+            _needs[workspace.Order.Activity] = (DiskFailure.OwnBytesOf(workspace.Root), time.GetTimestamp(), message);
+        }
 
-    /// <exception cref="SwarmException">The disk is still too full for this attempt.</exception>
+        return outage;
+    }
+
+    /// <exception cref="SwarmException">The disk is too full for this attempt.</exception>
     internal void RequireRoom(Workspace workspace)
     {
-        if (_needs.IsEmpty)
+        if (_needs.IsEmpty && !(workspace.HasOutputs && LogReserve.RoomAt(workspace.Root) < MarginBytes))
         {
             return;
         }
@@ -39,6 +47,7 @@ internal sealed class DiskNeeds(TimeProvider time)
             throw new SwarmException(
                 ErrorCode.DiskFull,
                 $"it needs over {(need.Bytes + MarginBytes) >> 20} MiB, and {free >> 20} MiB are free"
+                + (LogReserve.SizeAt(workspace.Root) > 0 ? " beside the log's reserve" : "")
                 + (hasFailed ? $"; its last run: {need.Message}" : ""));
         }
 

@@ -180,7 +180,10 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             {
                 [RunEnvironment.TemporaryVariable] = scratch,
             };
-            return await runner.RunAsync(build with { Environment = variables }, cancellationToken);
+            return await ReserveWatch.RunAsync(
+                folders.Environments,
+                async token => await runner.RunAsync(build with { Environment = variables }, token),
+                cancellationToken);
         });
 
     // Mamba 1 wraps conda, and prints its version too. Mamba 2 has the commands of micromamba.

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
@@ -91,7 +92,8 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
                     continue;
                 }
 
-                pulled ??= await registry.PullAsync(exact, scratch, cancellationToken);
+                pulled ??= await ReserveWatch.RunAsync(
+                    scratch, token => registry.PullAsync(exact, scratch, token), cancellationToken);
                 string file = Path.Combine(pulled, digest.ToString());
                 if (!File.Exists(file) || await stored.AddAsync(file, isPrivate, cancellationToken) != digest)
                 {
@@ -103,6 +105,7 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
             }
 
             string archive = Path.Combine(scratch, "image.tar");
+            LogReserve.RequireRoom(scratch, manifest.Blobs.Sum(blob => blob.SizeBytes));
             await WriteArchiveAsync(manifest, fabric.Store.TryOpen, archive, cancellationToken);
             return await stored.AddAsync(archive, isPrivate, cancellationToken);
         }

@@ -93,12 +93,7 @@ internal static class RunEvaluation
             return attempt.Failed(outcome.Code, message, outcome.Facts);
         }
 
-        Outage outage = DiskFailure.OutageOf(attempt.Workspace.Root);
-        if (outage == Outage.FullDisk)
-        {
-            attempt.Services.DiskNeeds.Add(attempt.Workspace, message);
-        }
-
+        Outage outage = attempt.Services.DiskNeeds.Add(attempt.Workspace, message);
         message = $"the disk is full, or the program said so: {message}";
         return attempt.Failed(ErrorCode.DiskFull, message, outcome.Facts) with { Outage = outage };
     }

@@ -178,7 +178,7 @@ internal sealed class RemoteTransfer(
         {
             try
             {
-                await mover.FetchAsync(move, cancellationToken);
+                await ReserveWatch.RunAsync(folder, MoveAsync, cancellationToken);
             }
             catch (SwarmException) when (CheckDiskFull(folder) is { } full)
             {
@@ -188,6 +188,12 @@ internal sealed class RemoteTransfer(
 
         await Parallel.ForEachAsync(
             move.Files, cancellationToken, async (file, token) => await ImportAsync(move, file, pins, token));
+
+        async Task<bool> MoveAsync(CancellationToken token)
+        {
+            await mover.FetchAsync(move, token);
+            return true;
+        }
     }
 
     // An external tool reports only that it failed, so check for a full disk, and free the space of the partial

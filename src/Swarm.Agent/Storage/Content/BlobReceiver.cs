@@ -257,6 +257,11 @@ internal sealed class BlobReceiver
                         break;
                     }
 
+                    if (slot == 0)
+                    {
+                        LogReserve.RequireRoom(receiver._folder, count);
+                    }
+
                     long offset = _length;
                     written = AfterAsync(
                         written, count, () => SparseFile.Append(file, coming.AsSpan(0, count), offset));
