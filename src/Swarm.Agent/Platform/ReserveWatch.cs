@@ -107,7 +107,7 @@ internal sealed class ReserveWatch : IDisposable
             if (mustStop)
             {
                 // Asynchronously, so that no callback of the work runs under the lock.
-                _ = _stop.CancelAsync();
+                _stop.CancelAfter(TimeSpan.Zero);
                 return;
             }
 

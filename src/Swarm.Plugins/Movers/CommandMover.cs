@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
@@ -220,10 +219,17 @@ internal sealed class CommandMover(
             Directory.Delete(folder, recursive: true);
         }
 
-        async Task<string> HashAsync(string path)
+        async Task<Digest> HashAsync(string path)
         {
             await using FileStream file = File.OpenRead(path);
-            return Convert.ToHexString(await SHA256.HashDataAsync(file, cancellationToken));
+            using DigestBuilder digest = new();
+            byte[] buffer = new byte[1 << 16];
+            while (await file.ReadAsync(buffer, cancellationToken) is > 0 and int length)
+            {
+                digest.Append(buffer.AsSpan(0, length));
+            }
+
+            return digest.Finish();
         }
     }
 
