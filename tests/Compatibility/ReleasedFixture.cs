@@ -34,10 +34,10 @@ internal static class ReleasedFixture
         string[] today = [.. listing.Distinct().Order(StringComparer.Ordinal)];
         File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, goldenFile), today);
 
-        // A listing that began with a later release has no file in the earlier ones.
+        // Not every release has every listing.
         string[] released =
         [
-            .. Releases.Select(release => PathOf(release, goldenFile)).SkipWhile(path => !File.Exists(path))
+            .. Releases.Select(release => PathOf(release, goldenFile)).Where(File.Exists)
                 .SelectMany(File.ReadAllLines),
         ];
         string[] missing = [.. released.Except(today)];

@@ -15,6 +15,9 @@ internal sealed class MapResumeStore
 
     private const string Remedy = $"if each element overwrites its files, add .With(\"{Option}\", \"yes\")";
 
+    private const string TriesRefusal =
+        $"a further try of an element would find its half-written files; replace tries by .Retry(n), or {Remedy}";
+
     private const string Warning = "its unfinished elements ran again beside the files that they had left, because "
         + "the finished ones start at most once; check the files to which they append";
 
@@ -58,13 +61,15 @@ internal sealed class MapResumeStore
         {
             yield return $"the option {Option} must be yes or no";
         }
-        else if (isMap && MapPlugin.NumberOf(activity, "tries", 1) > 1
-            && !(ChoiceOf(activity) ?? !HasOutputs(activity)))
+        else if (HasTries(activity) && ChoiceOf(activity) is false)
         {
-            yield return "a further try of an element would find its half-written files; replace tries by .Retry(n), "
-                + $"or {Remedy}";
+            yield return TriesRefusal;
         }
     }
+
+    /// <summary>Refuses a submission that leaves a needed choice open. A stored campaign runs without it.</summary>
+    internal static IEnumerable<string> CheckSubmitted(ActivitySpec activity) =>
+        HasTries(activity) && ChoiceOf(activity) is null && HasOutputs(activity) ? [TriesRefusal] : [];
 
     /// <summary>
     /// Rejects an input with the journal's file name, which would be read and written as the journal.
@@ -151,6 +156,9 @@ internal sealed class MapResumeStore
     // all run again in a clean folder if those files could reach an output, and if they may run again.
     private static bool Continues(ActivitySpec activity) =>
         ChoiceOf(activity) ?? (!HasOutputs(activity) || activity.StartsOnce);
+
+    private static bool HasTries(ActivitySpec activity) =>
+        ElementTable.IsIn(activity) && MapPlugin.NumberOf(activity, "tries", 1) > 1;
 
     private static bool HasOutputs(ActivitySpec activity) => activity.OutputPatterns.Count > 0
         || activity.Outputs.Any(output => output.BaseName != ElementJournal.FileName);

@@ -146,7 +146,6 @@ public sealed class MapPluginTests : IAsyncLifetime
     [Theory]
     [InlineData("map", "count=2 continue=maybe", "must be yes or no")]
     [InlineData("map", "count=2 continue=no tries=2", "replace tries by .Retry(n)")]
-    [InlineData("map", "count=2 tries=2", "replace tries by .Retry(n)")]
     [InlineData("dask", "continue=no", "is for task arrays")]
     public async Task A_choice_to_continue_that_cannot_apply_is_refused(string plugin, string options, string why)
     {

@@ -24,6 +24,7 @@ public sealed class EnvironmentTests
     {
         ["no option 'contianer'; the nearest is 'container'"] = it => it.With("contianer", "x.tar"),
         ["no option 'partiton'; the nearest is 'partition'"] = it => it.By("slurm").With("partiton", "gpu"),
+        ["replace tries by .Retry(n)"] = it => it.By("map").ForEach(2).With("tries", "2").Writes("o"),
         ["or write docker://HOST/NAME:TAG"] = it => it.With("container", "biocontainers/samtools:1.19"),
         ["its option conda names no environment file"] = it => it.With("conda", "lab"),
         ["'--offline' is not a conda package"] = it => it.Conda("--offline"),

@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
+using Swarm.Plugins.Map;
 
 namespace Swarm.Agent.Control.Campaigns;
 
@@ -54,6 +55,7 @@ internal sealed class SettingCheck(PluginCatalog own)
         {
             ActivitySpec seen = CommonOptions.Without(spec);
             objections.AddRange(isComplete ? plugin.Check(seen) : []);
+            objections.AddRange(isComplete ? MapResumeStore.CheckSubmitted(seen) : []);
             objections.AddRange(StreamSupport.Check(plugin, seen));
         }
 
