@@ -19,6 +19,7 @@ internal sealed class PullSubscription : NatsSubBase
 
     private const int MaxHeldBytes = 4 * 1024 * 1024;
     private const int EnvelopeBytes = 64 * 1024;
+    private const string PendingMessages = "Nats-Pending-Messages";
 
     private static readonly TimeSpan s_expires = TimeSpan.FromSeconds(30);
 
@@ -190,6 +191,9 @@ internal sealed class PullSubscription : NatsSubBase
                     Enqueue(null);
                 }
 
+                break;
+            case { Code: 409 } when status[PendingMessages] == "0":
+                // The pull's last message has ended it, and the next pull may be waiting already.
                 break;
             case { Code: 404 or 408 } or { Code: 409, Message: NatsHeaders.Messages.MessageSizeExceedsMaxBytes }:
                 lock (_gate)
