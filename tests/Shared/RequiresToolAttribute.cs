@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Swarm.Tests;
@@ -77,7 +76,7 @@ public sealed class RequiresToolAttribute : FactAttribute
         "parsl-perf", "prov-convert", "weed", JupyterPython, Rclone, Xrootd,
     ];
 
-    private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
+    private static readonly string s_tools = TestTools.Folder;
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.
     private static readonly string[] s_condorTools = ["condor_master", "condor_submit"];
@@ -92,15 +91,6 @@ public sealed class RequiresToolAttribute : FactAttribute
         return missing.Length > 0 && !isRequired
             ? $"not installed: {string.Join(", ", missing)} (scripts/install.sh test)"
             : null;
-    }
-
-    /// <summary>Puts the supported broker first on PATH, or the folder that <c>SWARM_TEST_NATS</c> names.</summary>
-    [ModuleInitializer]
-    internal static void ChooseBroker()
-    {
-        string folder = Environment.GetEnvironmentVariable("SWARM_TEST_NATS")
-            ?? Path.GetDirectoryName(Path.Combine(s_tools, ReplicatingNats))!;
-        Environment.SetEnvironmentVariable("PATH", $"{folder}:{Environment.GetEnvironmentVariable("PATH")}");
     }
 
     /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>

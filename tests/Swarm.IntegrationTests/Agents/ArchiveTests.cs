@@ -76,6 +76,7 @@ public sealed class ArchiveTests : IDisposable
         await swarm.SnapshotAsync();
         CampaignQueries repeated = await beta.RunAsync(Graph("third", steps[0]));
 
+        Assert.Equal(("", ""), (resumed.Activity(0).RerunReason, repeated.Activity(0).RerunReason));
         Assert.Equal(["flaky"], File.ReadAllLines(Journal));
         Assert.Equal((2, 1), (resumed.Header.Reused, repeated.Header.Reused));
         Assert.Equal(CampaignId.Parse("first"), repeated.OriginOf(0)?.Campaign);

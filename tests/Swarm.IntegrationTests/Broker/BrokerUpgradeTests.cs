@@ -28,7 +28,7 @@ public sealed class BrokerUpgradeTests
         string owner = Regex.Match(config, "{ user: \"[^\"]+\"").Value;
         int accounts = config.IndexOf("accounts {", StringComparison.Ordinal);
         files.WriteConfig(config[..accounts] + $"authorization {{ users: [ {owner} }} ] }}");
-        BrokerExecutable program = await BrokerExecutable.FindAsync(configured: null, s_timeout, None);
+        BrokerExecutable program = await BrokerExecutable.FindAsync(new BrokerOptions(), None);
         using ServerProcess server = ServerProcess.Start(program.Path, files);
         using BrokerProbe probe = new(files, TimeProvider.System);
         await Until.HoldsAsync(() => probe.IsReadyAsync(server.Pid, None), s_timeout, "the earlier broker is ready");

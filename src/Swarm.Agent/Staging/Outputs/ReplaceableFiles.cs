@@ -1,5 +1,4 @@
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Ownership;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Ownership;
 using Swarm.Plugins;
 
