@@ -13,6 +13,12 @@ internal static class TestTools
     {
         string folder = Environment.GetEnvironmentVariable("SWARM_TEST_NATS")
             ?? Path.GetDirectoryName(Path.Combine(Folder, RequiresToolAttribute.ReplicatingNats))!;
-        Environment.SetEnvironmentVariable("PATH", $"{folder}:{Environment.GetEnvironmentVariable("PATH")}");
+        string path = Environment.GetEnvironmentVariable("PATH") ?? "";
+
+        // This runs again when a test loads its assembly as a plugin, and PATH is a part of a reusable result's key.
+        if (!path.Split(':').Contains(folder))
+        {
+            Environment.SetEnvironmentVariable("PATH", $"{folder}:{path}");
+        }
     }
 }
