@@ -18,28 +18,19 @@ internal sealed class BrokerProbe(BrokerFiles files, TimeProvider time) : IDispo
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
     /// <summary>Whether the server is up with its store recovered.</summary>
-    internal async Task<bool> IsReadyAsync(int pid, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (MonitorOf(pid) is not { } monitor)
-            {
-                return false;
-            }
-
-            using HttpResponseMessage response =
-                await GetAsync(pid, new Uri(monitor, "healthz?js-enabled-only=true"), cancellationToken);
-            return response.StatusCode == HttpStatusCode.OK;
-        }
-        catch (Exception e) when (IsTransient(e, cancellationToken))
-        {
-            return false;
-        }
-    }
+    internal async Task<bool> IsReadyAsync(int pid, CancellationToken cancellationToken) =>
+        await StatusOfAsync(pid, "healthz?js-enabled-only=true", cancellationToken) == HttpStatusCode.OK;
 
     /// <summary>False if the server is deadlocked, or has disabled JetStream after a write to a full disk.</summary>
     internal async Task<bool> IsResponsiveAsync(int pid, CancellationToken cancellationToken) =>
         await QueryAsync(pid, "jsz", cancellationToken) is { } report && (bool?)report["disabled"] != true;
+
+    /// <summary>
+    /// Whether a single server reports a fault. After one failed write, 2.15 refuses all writes to that stream until it
+    /// is restarted. A server in a cluster also reports a fault while it only lacks a leader.
+    /// </summary>
+    internal async Task<bool> ReportsFaultAsync(int pid, CancellationToken cancellationToken) =>
+        await StatusOfAsync(pid, "healthz", cancellationToken) == HttpStatusCode.ServiceUnavailable;
 
     /// <summary>The server's version; null if it does not respond.</summary>
     internal async Task<Version?> VersionAsync(int pid, CancellationToken cancellationToken) =>
@@ -97,6 +88,24 @@ internal sealed class BrokerProbe(BrokerFiles files, TimeProvider time) : IDispo
         client?["name"]?.GetValue<string>() is { Length: > 0 } name
             ? Printable.Of(name)
             : $"a client at {client?["ip"]}:{client?["port"]}";
+
+    private async Task<HttpStatusCode?> StatusOfAsync(int pid, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (MonitorOf(pid) is not { } monitor)
+            {
+                return null;
+            }
+
+            using HttpResponseMessage response = await GetAsync(pid, new Uri(monitor, path), cancellationToken);
+            return response.StatusCode;
+        }
+        catch (Exception e) when (IsTransient(e, cancellationToken))
+        {
+            return null;
+        }
+    }
 
     private async Task<JsonNode?> QueryAsync(int pid, string path, CancellationToken cancellationToken)
     {

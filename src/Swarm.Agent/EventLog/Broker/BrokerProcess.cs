@@ -308,7 +308,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
     }
 
-    // A full disk deadlocks nats-server 2.9.10: the process stays alive, but only a restart helps.
+    // After a write to a full disk the process stays alive, but only a restart helps.
     private async Task ProbeAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         if (_time.GetElapsedTime(_lastProbe) < ProbeInterval)
@@ -316,7 +316,10 @@ internal sealed class BrokerProcess : IAsyncDisposable
             return;
         }
 
-        _failedProbes = await _launcher.Probe.IsResponsiveAsync(server.Pid, cancellationToken) ? 0 : _failedProbes + 1;
+        bool isSingle = !_isTemporary && _endpoint.Cluster is null;
+        bool isSound = await _launcher.Probe.IsResponsiveAsync(server.Pid, cancellationToken)
+            && !(isSingle && await _launcher.Probe.ReportsFaultAsync(server.Pid, cancellationToken));
+        _failedProbes = isSound ? 0 : _failedProbes + 1;
         _lastProbe = _time.GetTimestamp();
         if (_failedProbes >= MaxFailedProbes)
         {
