@@ -50,6 +50,22 @@ public sealed class LeftoverStoreTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries($"{_root.FullName}/.swarm/leftovers"));
     }
 
+    [Fact]
+    public void What_cannot_be_made_again_never_makes_room_also_after_a_restart()
+    {
+        Keep(Open(), 0, 4 * MebiByte, isIrreplaceable: true);
+        LeftoverStore store = Open();
+        Array.ForEach([1, 2], index => Keep(store, index, MebiByte));
+        Assert.Equal([0, 2], KeptIn(store));
+
+        store.Clear();
+        Assert.Equal([0], KeptIn(store));
+
+        _time.Advance(TimeSpan.FromDays(8));
+        store.Sweep();
+        Assert.Empty(Directory.GetFileSystemEntries($"{_root.FullName}/.swarm/leftovers"));
+    }
+
     private static ActivityId IdOf(int index) => new(CampaignId.Parse("c"), index);
 
     private static IEnumerable<int> KeptIn(LeftoverStore store) =>
@@ -57,11 +73,11 @@ public sealed class LeftoverStoreTests : IDisposable
 
     private LeftoverStore Open() => new(new AgentFolders(_root.FullName), _time) { MaxBytes = 3 * MebiByte };
 
-    private void Keep(LeftoverStore store, int index, int sizeBytes)
+    private void Keep(LeftoverStore store, int index, int sizeBytes, bool isIrreplaceable = false)
     {
         string path = Path.Combine(_root.FullName, "made");
         File.WriteAllBytes(path, new byte[sizeBytes]);
-        store.Keep(IdOf(index), s_first, [(path, "folder/made")]);
+        store.Keep(IdOf(index), s_first, [(path, "folder/made")], isIrreplaceable: isIrreplaceable);
         File.Delete(path);
     }
 }

@@ -87,7 +87,7 @@ internal static class LeftoverKeeper
 
             // The workspace stays, for inspection or for the next attempt.
             attempt.Services.Staging.Leftovers.Keep(
-                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false);
+                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false, isIrreplaceable: spec.StartsOnce);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

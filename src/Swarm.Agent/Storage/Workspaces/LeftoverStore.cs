@@ -17,6 +17,9 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
     // They take at most one of this many parts of the space that would be free without them.
     private const int DiskParts = 4;
 
+    // Ends the name of a file beside the folder of those that cannot be made again.
+    private const string IrreplaceableMark = ".irreplaceable";
+
     private static readonly EnumerationOptions s_files = new()
     {
         RecurseSubdirectories = true,
@@ -38,9 +41,14 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
 
     /// <summary>Links files of a workspace into the store, which takes no further space.</summary>
     /// <param name="mayMove">Whether the workspace can do without a file that cannot be linked.</param>
+    /// <param name="isIrreplaceable">Whether they stay for their whole lifetime, however scarce the space.</param>
     /// <exception cref="IOException">One of them cannot be kept.</exception>
     internal void Keep(
-        ActivityId activity, Attempt attempt, IEnumerable<(string Path, string Name)> files, bool mayMove = true)
+        ActivityId activity,
+        Attempt attempt,
+        IEnumerable<(string Path, string Name)> files,
+        bool mayMove = true,
+        bool isIrreplaceable = false)
     {
         string folder = folders.LeftoversOf(activity, attempt);
         lock (_gate)
@@ -64,6 +72,11 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
                     File.Copy(path, target, overwrite: true);
                 }
             }
+
+            if (isIrreplaceable)
+            {
+                File.WriteAllBytes(folder + IrreplaceableMark, []);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -71,7 +84,7 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
             throw;
         }
 
-        Entry added = new(folder, time.GetUtcNow(), SizeOf(folder));
+        Entry added = new(folder, time.GetUtcNow(), SizeOf(folder), isIrreplaceable);
         lock (_gate)
         {
             Entries.Add(added);
@@ -104,8 +117,8 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
         }
     }
 
-    /// <summary>Deletes all, because running work needs the space.</summary>
-    internal void Clear() => Drop((_, _) => true);
+    /// <summary>Deletes all that can be made again, because running work needs the space.</summary>
+    internal void Clear() => Drop((entry, _) => !entry.IsIrreplaceable);
 
     private static long SizeOf(string folder) =>
         EntryBytes + new DirectoryInfo(folder).EnumerateFiles("*", s_files).Sum(file => EntryBytes + file.Length);
@@ -116,26 +129,38 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
         long room = DiskFailure.FreeBytes(folders.Leftovers) + Interlocked.Read(ref _totalBytes);
         long limit = Math.Min(MaxBytes, room / DiskParts);
         DateTimeOffset expired = time.GetUtcNow().AddDays(-Leftovers.LifetimeDays);
-        Drop((oldest, count) => oldest.Kept < expired || (_totalBytes > limit && count > spared));
+        Drop((entry, count) =>
+            entry.Kept < expired || (!entry.IsIrreplaceable && _totalBytes > limit && count > spared));
     }
 
     private void Drop(Func<Entry, int, bool> isDue)
     {
-        List<string> dropped = [];
+        HashSet<string> dropped = [];
         lock (_gate)
         {
-            while (dropped.Count < Entries.Count && isDue(Entries[dropped.Count], Entries.Count - dropped.Count))
+            foreach ((int index, Entry entry) in Entries.Index())
             {
-                _totalBytes -= Entries[dropped.Count].SizeBytes;
-                dropped.Add(Entries[dropped.Count].Folder);
+                if (isDue(entry, Entries.Count - index))
+                {
+                    _totalBytes -= entry.SizeBytes;
+                    dropped.Add(entry.Folder);
+                }
+                else if (!entry.IsIrreplaceable)
+                {
+                    break;
+                }
             }
 
-            Entries.RemoveRange(0, dropped.Count);
+            if (dropped.Count > 0)
+            {
+                Entries.RemoveAll(entry => dropped.Contains(entry.Folder));
+            }
         }
 
         foreach (string folder in dropped)
         {
             FolderRemoval.Remove(folder);
+            FileCalls.TryDelete(folder + IrreplaceableMark);
             FileCalls.TryRemoveEmpty(Path.GetDirectoryName(folder)!);
         }
     }
@@ -154,11 +179,11 @@ internal sealed class LeftoverStore(AgentFolders folders, TimeProvider time)
             .. from folder in folders.LeftoverFolders
                let kept = new DateTimeOffset(Directory.GetLastWriteTimeUtc(folder))
                orderby kept
-               select new Entry(folder, kept, SizeOf(folder)),
+               select new Entry(folder, kept, SizeOf(folder), File.Exists(folder + IrreplaceableMark)),
         ];
         _totalBytes = found.Sum(one => one.SizeBytes);
         return found;
     }
 
-    private sealed record Entry(string Folder, DateTimeOffset Kept, long SizeBytes);
+    private sealed record Entry(string Folder, DateTimeOffset Kept, long SizeBytes, bool IsIrreplaceable);
 }
