@@ -71,11 +71,17 @@ internal sealed class WriterEvents
                 case Inotify.Kinds.Written when use.Opens > 0:
                     Set(path, use with { IsChanged = true });
                     break;
-                case Inotify.Kinds.ClosedByReader:
+                case Inotify.Kinds.ClosedByReader when use.Opens > 1 || !use.HasEndedWrite:
                     Set(path, use.Opens > 1 ? use with { Opens = use.Opens - 1 } : default);
                     break;
-                case Inotify.Kinds.ClosedByWriter:
-                    Set(path, new Use(Math.Max(0, use.Opens - 1), IsChanged: false));
+
+                // Whoever else has it open may be a writer that pauses, so it counts as unseen until they close it.
+                case Inotify.Kinds.ClosedByWriter when use.Opens > 1:
+                    Forget(path);
+                    Set(path, new Use(use.Opens - 1, IsChanged: false, HasEndedWrite: true));
+                    break;
+                case Inotify.Kinds.ClosedByWriter or Inotify.Kinds.ClosedByReader:
+                    Set(path, default);
                     Finish(path);
                     break;
                 case Inotify.Kinds.Deleted or (Inotify.Kinds.Deleted | Inotify.Kinds.Folder):
@@ -136,5 +142,5 @@ internal sealed class WriterEvents
         _finishedEarlier.Remove(path);
     }
 
-    private readonly record struct Use(int Opens, bool IsChanged);
+    private readonly record struct Use(int Opens, bool IsChanged, bool HasEndedWrite = false);
 }

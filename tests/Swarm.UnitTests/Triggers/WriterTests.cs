@@ -60,6 +60,20 @@ public sealed class WriterTests : IDisposable
         await EndAsync(writer);
     }
 
+    [Theory]
+    [InlineData("exec 3>a; echo half >&3; touch a")]
+    [InlineData("exec 3>a; echo half >&3; echo more >> a")]
+    [InlineData("exec 3>a; echo whole >&3; exec 4<a 3>&-")]
+    public async Task A_close_does_not_finish_a_file_that_somebody_else_has_open(string script)
+    {
+        using Process writer = await StartAsync(script);
+        Assert.True(MayBeUnseen("a"));
+
+        await EndAsync(writer);
+
+        Assert.False(MayBeUnseen("a"));
+    }
+
     private bool MayBeUnseen(string path) =>
         new Writers(_folder, _events, mayBeShared: true).MayBeUnseen(new(path, [new TriggerFile(path, 0, 0)]));
 
