@@ -108,13 +108,15 @@ internal static class ExportRedactor
         foreach (string argument in ToolPasswords.HideIn([.. arguments]))
         {
             bool isValue = previous.StartsWith('-') && !argument.StartsWith("--", StringComparison.Ordinal);
-            bool isSecret = isValue && (IsSecret(previous, argument)
-                || (previous is "-u" or "--user" or "--proxy-user"
-                    && argument.Contains(':', StringComparison.Ordinal)));
+            bool isSecret = isValue && (IsSecret(previous, argument) || IsLogin(previous, argument));
             yield return isSecret ? Hidden : Text(Without(WithoutWholeValue(argument, previous), values));
             previous = argument;
         }
     }
+
+    /// <summary>Whether the argument after a flag is a user's name with a password.</summary>
+    internal static bool IsLogin(string flag, string argument) =>
+        flag is "-u" or "--user" or "--proxy-user" && argument.Contains(':', StringComparison.Ordinal);
 
     /// <summary>An activity's options as sorted <c>KEY=VALUE</c>, without the secret parameters of a map.</summary>
     internal static IEnumerable<string> OptionsOf(ActivitySpec spec) => Arguments(

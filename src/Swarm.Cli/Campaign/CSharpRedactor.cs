@@ -129,7 +129,8 @@ internal sealed partial class CSharpRedactor
                         .Any(end => NamesSecret(end.Groups["name"].Value));
                     break;
                 case ",":
-                    scope.NextArgument(Near(-1).IsString && NamesSecret(Near(-1).Content));
+                    scope.NextArgument(Near(-1).IsString && (NamesSecret(Near(-1).Content)
+                        || (Near(1).IsString && ExportRedactor.IsLogin(Near(-1).Content, Near(1).Content))));
                     break;
                 case ";":
                     scope.IsSecret = scope.IsAllSecret;

@@ -8,6 +8,11 @@ namespace Swarm.UnitTests.Cli;
 public sealed class SourceRedactionTests
 {
     [Fact]
+    public void A_login_in_an_argument_of_its_own_is_hidden() => Assert.Equal(
+        """step.Run("curl", "-u", "***", "x").Run("sort", "-u", "names");""",
+        CSharpRedactor.Redact("""step.Run("curl", "-u", "ann:pw", "x").Run("sort", "-u", "names");"""));
+
+    [Fact]
     public void Every_method_of_a_campaign_that_makes_something_is_known() => Assert.Empty(
         typeof(global::Swarm.Sdk.Campaign).GetMethods()
             .Where(one => !one.IsSpecialName && one.ReturnType != one.DeclaringType && one.GetParameters().Length > 0)
