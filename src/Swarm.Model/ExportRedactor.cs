@@ -51,7 +51,7 @@ internal static class ExportRedactor
 
     // The first group of each is the text before the secret.
     private static readonly ScreenedRegex[] s_values =
-        [s_header, s_assignment, s_flag, s_login, .. ToolPasswords.Patterns];
+        [s_header, s_assignment, s_flag, s_login, .. CommandLinePasswords.Patterns];
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text) =>
@@ -105,7 +105,7 @@ internal static class ExportRedactor
     {
         string[] values = LongestFirst(variableValues, MinVariableLength);
         string previous = "";
-        foreach (string argument in ToolPasswords.HideIn([.. arguments]))
+        foreach (string argument in CommandLinePasswords.HideIn([.. arguments]))
         {
             bool isValue = previous.StartsWith('-') && !argument.StartsWith("--", StringComparison.Ordinal);
             bool isSecret = isValue && (IsSecret(previous, argument) || IsLogin(previous, argument));
@@ -130,7 +130,7 @@ internal static class ExportRedactor
     {
         string line = string.Join(' ', command);
         IEnumerable<string> written = s_assignment.Matches(line).Concat(s_flag.Matches(line))
-            .Concat(ToolPasswords.Patterns.SelectMany(pattern => pattern.Matches(line)))
+            .Concat(CommandLinePasswords.Patterns.SelectMany(pattern => pattern.Matches(line)))
             .Where(match => !SecretPatterns.IsHarmless(match.ValueSpan)).Take(MaxSecrets)
             .Select(match => match.Value[match.Groups[1].Length..].Trim('"', '\''))
             .Where(value => !value.StartsWith('$'));

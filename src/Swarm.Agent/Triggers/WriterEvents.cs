@@ -75,7 +75,7 @@ internal sealed class WriterEvents
                     Set(path, use.Opens > 1 ? use with { Opens = use.Opens - 1 } : default);
                     break;
 
-                // Whoever else has it open may be a writer that pauses, so it counts as unseen until they close it.
+                // Another open descriptor may belong to a paused writer, so only the last close completes the file.
                 case Inotify.Kinds.ClosedByWriter when use.Opens > 1:
                     Forget(path);
                     Set(path, new Use(use.Opens - 1, IsChanged: false, HasEndedWrite: true));

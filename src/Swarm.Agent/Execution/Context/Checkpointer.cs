@@ -146,7 +146,11 @@ internal sealed class Checkpointer(
         string problem = "";
         for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
         {
-            await (i > 0 ? Task.Delay(PauseBefore(i), time, cancellationToken) : Task.CompletedTask);
+            if (i > 0)
+            {
+                await Task.Delay(PauseBefore(i), time, cancellationToken);
+            }
+
             try
             {
                 if ((fetch is not null && !await fetch(cancellationToken))
