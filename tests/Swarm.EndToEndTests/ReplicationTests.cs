@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Xunit;
@@ -189,6 +190,30 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         await Task.WhenAll(s_replicas.Select(name => swarm[name].StartAsync()));
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(early, "a")).State);
         Assert.Single((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
+    }
+
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats, "prlimit")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task A_replica_takes_part_again_after_a_write_has_failed()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddCandidatesAsync(s_replicas);
+        (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
+        await swarm.WaitForCopiesAsync("a", s_replicas);
+        string replica = Path.Combine(swarm["c"].StateFolder, "replica-");
+        int failing = Assert.Single(Processes.Naming(replica));
+
+        // The limit on the size of files stands in for a full disk, and ends with the process.
+        using Process limit = Process.Start("prlimit", [$"--pid={failing}", "--fsize=1"]);
+        await limit.WaitForExitAsync();
+        await CompleteAsync(swarm, "a", "first");
+
+        await Until.HoldsAsync(
+            () => Processes.Naming(replica).Any(pid => pid != failing), Replicas.Timeout, "it has been restarted");
+        await swarm.WaitForCopiesAsync("a", s_replicas);
+        await swarm["b"].KillHostAsync();
+        await CompleteAsync(swarm, "a", "second");
     }
 
     private static async Task ReplicateRenewsTheGrantsOfCaDelegateAsync(TestSwarm swarm)

@@ -32,6 +32,29 @@ internal sealed class BrokerProbe(BrokerFiles files, TimeProvider time) : IDispo
     internal async Task<bool> ReportsFaultAsync(int pid, CancellationToken cancellationToken) =>
         await StatusOfAsync(pid, "healthz", cancellationToken) == HttpStatusCode.ServiceUnavailable;
 
+    /// <summary>
+    /// Whether a replica has given up a stream. After one failed write, 2.15 closes that stream's Raft node or makes it
+    /// an observer, until it is restarted.
+    /// </summary>
+    internal async Task<bool> HasAbandonedStreamAsync(int pid, CancellationToken cancellationToken)
+    {
+        const string Account = BrokerEndpoint.LogAccount;
+        JsonNode? report = await QueryAsync(pid, $"jsz?acc={Account}&streams=true&raft=true", cancellationToken);
+        if (report?["account_details"] is not JsonArray accounts
+            || await QueryAsync(pid, $"raftz?acc={Account}", cancellationToken) is not { } nodes)
+        {
+            return false;
+        }
+
+        return accounts.SelectMany(account => account?["stream_detail"] as JsonArray ?? [])
+            .Select(stream => (string?)stream?["stream_raft_group"])
+            .Any(group => group is { Length: > 0 } && !TakesPart(nodes[Account]?[group]));
+
+        // A sound node also observes while it catches up, and while its log is still empty.
+        static bool TakesPart(JsonNode? node) => node is not null
+            && ((bool?)node["observer"] != true || (bool?)node["paused"] == true || (long?)node["pindex"] == 0);
+    }
+
     /// <summary>The server's version; null if it does not respond.</summary>
     internal async Task<Version?> VersionAsync(int pid, CancellationToken cancellationToken) =>
         BrokerExecutable.ReadVersion($": v{(await QueryAsync(pid, "varz", cancellationToken))?["version"]}");

@@ -316,9 +316,15 @@ internal sealed class BrokerProcess : IAsyncDisposable
             return;
         }
 
-        bool isSingle = !_isTemporary && _endpoint.Cluster is null;
-        bool isSound = await _launcher.Probe.IsResponsiveAsync(server.Pid, cancellationToken)
-            && !(isSingle && await _launcher.Probe.ReportsFaultAsync(server.Pid, cancellationToken));
+        BrokerProbe probe = _launcher.Probe;
+        bool isSound = await probe.IsResponsiveAsync(server.Pid, cancellationToken);
+        if (isSound && !_isTemporary)
+        {
+            isSound = _endpoint.Cluster is null
+                ? !await probe.ReportsFaultAsync(server.Pid, cancellationToken)
+                : !await probe.HasAbandonedStreamAsync(server.Pid, cancellationToken);
+        }
+
         _failedProbes = isSound ? 0 : _failedProbes + 1;
         _lastProbe = _time.GetTimestamp();
         if (_failedProbes >= MaxFailedProbes)
