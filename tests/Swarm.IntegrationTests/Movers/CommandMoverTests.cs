@@ -235,6 +235,30 @@ public sealed class CommandMoverTests : TestWithPrograms
         await KeptUploadTests.CheckAsync(net.Add("alpha"), $"{host.Data}/out", host.Ref("out"), others: 1);
     }
 
+    [Fact]
+    public async Task So_does_an_upload_with_a_command_that_cannot_list()
+    {
+        CommandOptions command = new()
+        {
+            Schemes = ["tape"],
+            Get = ["cp", "{path}", "{file}"],
+            Put = ["install", "-D", "{file}", "{path}"],
+        };
+        await using TestNet net = new() { ExtraMovers = { await MoverAsync(new() { Commands = [command] }, "tape") } };
+        string shelf = Path.GetDirectoryName(_files.Write("shelf/a", "by hand"))!;
+        TestSite site = net.Add("alpha");
+
+        foreach (string text in new[] { "first", "second" })
+        {
+            await site.Succeed(Orders.Single(
+                Orders.Sh("make", $"printf {text} | tee a b", $"url:tape://{shelf}/a", $"url:tape://{shelf}/b")));
+        }
+
+        Assert.Equal(
+            ["by hand", "second", "second"],
+            Directory.GetFiles(shelf, "*", SearchOption.AllDirectories).Select(File.ReadAllText).Order());
+    }
+
     private async Task<IDataMover> MoverAsync(MoverOptions options, string scheme, int stallSeconds = 30)
     {
         MoverTools tools = new(_runner, TimeSpan.FromSeconds(stallSeconds), TimeProvider.System);

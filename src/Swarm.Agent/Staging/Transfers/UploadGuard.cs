@@ -61,7 +61,7 @@ internal sealed class UploadGuard(
         {
             batch.Add(file);
             sizeBytes += file.SizeBytes;
-            if (sizeBytes >= BatchBytes)
+            if (sizeBytes >= BatchBytes || file.SizeBytes < 0)
             {
                 yield return batch;
                 (batch, sizeBytes) = ([], 0);
@@ -85,12 +85,14 @@ internal sealed class UploadGuard(
         where one.Content is not null
         select (UrlOf(one.File).Redacted, new OwnedFile(owner, one.Content!.Value, 0, 0, 0)));
 
-    // Those of some files that exist. A storage that only accepts files, or whose mover cannot list, shows none.
+    // Those of some files that exist. A storage that only accepts files shows none, and a mover that cannot list shows
+    // each with a negative size.
     private async Task<RemoteFile[]> ListAsync(IReadOnlyList<RemoteFile> files, CancellationToken cancellationToken)
     {
         try
         {
-            if (files.Count > MaxListedSingly && await TryListAsync(move.Remote, cancellationToken) is { } all)
+            if (files.Count > MaxListedSingly
+                && await TryListAsync(move.Remote, cancellationToken) is { } all and not [{ SizeBytes: < 0 }])
             {
                 return [.. all.IntersectBy(files.Select(file => file.Path), file => file.Path)];
             }
@@ -117,7 +119,7 @@ internal sealed class UploadGuard(
     {
         try
         {
-            return [.. (await mover.ListAsync(url, cancellationToken)).Where(file => file.SizeBytes >= 0)];
+            return [.. await mover.ListAsync(url, cancellationToken)];
         }
         catch (SwarmException absent) when (absent.Code == ErrorCode.InputMissing)
         {
@@ -136,7 +138,11 @@ internal sealed class UploadGuard(
         try
         {
             files.ForEach(file => DurableFile.CreateFolder(Path.GetDirectoryName(fetch.PathOf(file))!));
-            await mover.FetchAsync(fetch, cancellationToken);
+            if (!await TryFetchAsync(fetch, cancellationToken))
+            {
+                return;
+            }
+
             ILookup<string, Digest?> coming = move.Files.ToLookup(file => file.Path, file => file.Digest);
             foreach (RemoteFile file in files)
             {
@@ -158,6 +164,24 @@ internal sealed class UploadGuard(
         finally
         {
             FolderRemoval.Remove(scratch);
+        }
+    }
+
+    // Only a download shows whether an unlisted file exists, and a site's own command fails alike for every cause.
+    private async Task<bool> TryFetchAsync(MoveRequest fetch, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await mover.FetchAsync(fetch, cancellationToken);
+            return true;
+        }
+        catch (SwarmException absent) when (fetch.Files is [{ SizeBytes: < 0 }] && absent is
+        {
+            Code: not (ErrorCode.PeerUnreachable or ErrorCode.DiskFull),
+            Outage: not { Kind: OutageKind.Server },
+        })
+        {
+            return false;
         }
     }
 
