@@ -24,7 +24,7 @@ internal static class CommandLinePasswords
         Of("iinit", "", FlagValue, between: ""),
 
         // These take the user and the password in one word.
-        Of("curl", $@"-[a-zA-Z]+u{Gap}*[""']?[\w.@-]+:", @"[^\s""']+"),
+        Of("curl", $@"(?:-[a-zA-Z]*u{Gap}*|--user(?:=|{Gap}+))[""']?(?:[\w.@-]+:)?", LoginPassword),
         Of("lftp", $"(?:-u{Gap}*|--user(?:=|{Gap}+))", FlagValue),
         Of("smbclient|smbget|smbcacls|rpcclient", $"(?:-U{Gap}*|--user(?:=|{Gap}+))", FlagValue),
         Of("sqlplus|sqlldr|expdp|impdp|rman", "(?:userid=)?", $@"(?:'\w+/[^']*'|""\w+/[^""]*""|\w+/{Value})"),

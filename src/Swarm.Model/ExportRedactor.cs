@@ -18,6 +18,9 @@ internal static class ExportRedactor
     // A flag that another one follows has no value, and the other one may have a secret.
     internal const string FlagValue = $@"(?:{Quoted}|-?(?:\\[^\r\n]|[^\s;&|""'\\-]){Unquoted}*)";
 
+    // It may contain a semicolon, but one at its end is the shell's.
+    internal const string LoginPassword = @"[^\s""']*[^\s""';]";
+
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
     internal const int MinSecretLength = 4;
@@ -42,7 +45,7 @@ internal static class ExportRedactor
     private static readonly ScreenedRegex s_flag =
         new($@"({FlagStart}-{SecretPatterns.Name}{Gap}+){FlagValue}", SecretPatterns.NameWord, Options);
     private static readonly ScreenedRegex s_login =
-        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", LoginFlag, Options);
+        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:){LoginPassword}", LoginFlag, Options);
     private static readonly ScreenedRegex s_header =
         new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", "authorization|cookie|bearer", Options);
     private static readonly ScreenedRegex s_name = new($"^{SecretPatterns.Name}$", SecretPatterns.NameWord, Options);

@@ -100,7 +100,8 @@ internal sealed partial class CSharpRedactor
         foreach (CSharpToken token in _tokens)
         {
             at += IsCode(token) ? 1 : 0;
-            shown.Append(Show(token, scope.IsSecret, Near(-1).Text, Near(1).Text));
+            bool isPassword = token.IsString && scope.AddWord(token.Content);
+            shown.Append(Show(token, scope.IsSecret || isPassword, Near(-1).Text, Near(1).Text));
             switch (token.Text)
             {
                 case "(" or "[" or "{":
@@ -191,6 +192,10 @@ internal sealed partial class CSharpRedactor
     /// <summary>What is between two brackets: the arguments of a call, a collection or a block.</summary>
     private sealed class Scope(string callee, bool isAllSecret)
     {
+        // Longer lists are data, and searching each of their prefixes would take quadratic time.
+        private const int MaxWords = 64;
+
+        private readonly List<string> _words = [];
         private int _argument;
 
         /// <summary>The token before its opening bracket.</summary>
@@ -203,6 +208,14 @@ internal sealed partial class CSharpRedactor
 
         /// <summary>Whether it declares a parameter whose default is a secret.</summary>
         internal bool HasSecretName { get; private set; }
+
+        /// <summary>Adds a literal, and tells whether it is a password among the words of a command.</summary>
+        internal bool AddWord(string word)
+        {
+            _words.Add(word);
+            return _words.Count is > 1 and <= MaxWords && !word.Any(char.IsWhiteSpace)
+                && CommandLinePasswords.HideIn([.. _words])[^1] != word;
+        }
 
         internal void NextArgument(bool isAfterSecretName)
         {

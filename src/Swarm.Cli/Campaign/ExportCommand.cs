@@ -23,6 +23,11 @@ internal static class ExportCommand
     /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, string Format, WfVersion Version, FileInfo? To);
 
+    /// <summary>The notice for a document that is meant to be shared.</summary>
+    internal static string HoldsCommands(string document) =>
+        $"The {document} holds the campaign's commands, without the passwords that Swarm recognises; read it before "
+        + "you share it.";
+
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> campaign = CampaignArgument.OrLast();
@@ -71,9 +76,7 @@ internal static class ExportCommand
         Action<Stream> write = options.Format == WfFormat
             ? await ReadInstanceAsync(client, options, context, cancellationToken)
             : await ReadProvenanceAsync(client, options, context, cancellationToken);
-        context.Terminal.WriteMessage(
-            "The export holds the campaign's commands, without the passwords that Swarm recognises; read it before you "
-            + "share it.");
+        context.Terminal.WriteMessage(HoldsCommands("export"));
         if (options.To is not { FullName: var path })
         {
             using MemoryStream document = new();

@@ -12,6 +12,14 @@ public sealed class SourceRedactionTests
         """step.Run("curl", "-u", "***", "x").Run("sort", "-u", "names");""",
         CSharpRedactor.Redact("""step.Run("curl", "-u", "ann:pw", "x").Run("sort", "-u", "names");"""));
 
+    [Theory]
+    [InlineData("""step.Run("mysql", "-h", "db", "-pletmein", "x")""", """step.Run("mysql", "-h", "db", "***", "x")""")]
+    [InlineData("""step.Run("sshpass", "-p", "letmein", "ssh")""", """step.Run("sshpass", "-p", "***", "ssh")""")]
+    [InlineData("""step.Bash($"curl -u {"ann:pw"} x")""", """step.Bash($"curl -u {"***"} x")""")]
+    [InlineData("""step.Run("mkdir", "-p", "out")""", """step.Run("mkdir", "-p", "out")""")]
+    public void So_is_the_password_of_a_common_tool(string source, string shown) =>
+        Assert.Equal(shown, CSharpRedactor.Redact(source));
+
     [Fact]
     public void Every_method_of_a_campaign_that_makes_something_is_known() => Assert.Empty(
         typeof(global::Swarm.Sdk.Campaign).GetMethods()

@@ -63,6 +63,7 @@ public sealed class SecretPatternsTests
     [InlineData("mysql -e 'a; b' \\\n  -p'x y' db", "mysql -e 'a; b' \\\n  -p*** db")]
     [InlineData("smbclient -U 'lab%x y' //h/s", "smbclient -U *** //h/s")]
     [InlineData("sqlplus \"lab/x y@db\"", "sqlplus ***")]
+    [InlineData("curl -u me:x;y; cp a b", "curl -u me:***; cp a b")]
     [InlineData("curl -sSu me:x y; sort -ru a:b", "curl -sSu me:*** y; sort -ru a:b")]
     [InlineData("mysql -p db; mkdir -pv a", null)]
     [InlineData("mysql db\nmkdir -pv a", null)]
