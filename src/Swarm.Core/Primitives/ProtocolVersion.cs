@@ -200,7 +200,10 @@ public static class ProtocolVersion
     /// <summary>A snapshot follows the activation of a version, so that no start replays the older rules.</summary>
     public const int ActivationSnapshots = 25;
 
-    /// <summary>No two unfinished campaigns of one name and owner have the same step that starts at most once.</summary>
+    /// <summary>
+    /// No two unfinished campaigns of one name and owner have the same step that starts at most once, and a resume
+    /// closes the open campaign whose work it continues.
+    /// </summary>
     public const int RepeatedRuns = 25;
 
     /// <summary>A trigger waits longer for unseen writers, and a file's new version supersedes its campaign.</summary>

@@ -48,7 +48,8 @@ internal static class CampaignResume
         graph = CampaignGraph.Create(
             graph.Id, graph.Name, graph.Activities, graph.Files,
             graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
-        string[] unfinished = earlier.Id != id || earlier.State.IsFinal() ? []
+        bool isIdle = earlier.Program == ProgramState.Absent && earlier.Running == 0;
+        string[] unfinished = earlier.Id != id || earlier.State.IsFinal() || isIdle ? []
             : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel "
                 + $"{id}' stops it"];
         return frozen with

@@ -25,6 +25,7 @@ public sealed class StartCommand
         ["rivals"] = one => one.Rivals(),
         ["overtaken"] = one => one.Overtaken(),
         ["repeated"] = one => one.Repeated(),
+        ["resumed-program"] = one => one.ResumedProgram(),
         ["lease"] = one => one.Lease(),
         ["lost-output"] = one => one.LostOutput(),
         ["absent-holder"] = one => one.AbsentHolder(),
@@ -154,6 +155,17 @@ public sealed class StartCommand
         Expect("d", ActivityState.Completed, starts: 2);
     }
 
+    // The program of the first campaign has gone during the measurement.
+    private void ResumedProgram()
+    {
+        Submit("a", edit: measure => measure with { ExpectedTime = TimeSpan.FromSeconds(20) }, isOpen: true);
+        Submit("b", "a", name: "a", seconds: 0);
+        Expect("a", ActivityState.Running, starts: 1);
+        _simulator.Rest(60_000_000);
+        Expect("a", ActivityState.Completed, starts: 1);
+        Require(Find("a").State == ActivityState.Canceled, "the resumed campaign stays open");
+    }
+
     private void Lease()
     {
         Submit("a", edit: measure => measure with { ExpectedTime = TimeSpan.FromMinutes(1) });
@@ -216,7 +228,7 @@ public sealed class StartCommand
 
     private void Submit(
         string id, string? resumes = null, Func<ActivitySpec, ActivitySpec>? edit = null, int pauseSeconds = 0,
-        int seconds = 5, string? name = null)
+        int seconds = 5, string? name = null, bool isOpen = false)
     {
         ActivitySpec measure = Step("measure", "prepare") with { StartsOnce = true };
         ActivitySpec[] steps =
@@ -226,7 +238,8 @@ public sealed class StartCommand
             Step("rest") with { Pause = new(pauseSeconds * 1_000_000L, 0) },
             Step("use", "prepare", "measure") with { After = ["rest"] },
         ];
-        CampaignSettings settings = new() { ResumeFrom = resumes is null ? null : CampaignId.Parse(resumes) };
+        CampaignSettings settings =
+            new() { ResumeFrom = resumes is null ? null : CampaignId.Parse(resumes), IsOpen = isOpen };
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), name ?? id, steps, [], settings);
         Append(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])), seconds);
     }

@@ -80,6 +80,24 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    // The resume goes on in its place, so no program will close it. The steps that have begun still finish.
+    private void CloseResumed(CampaignRecord campaign, CampaignId resume, ApplyResult applied)
+    {
+        if (_protocol < ProtocolVersion.RepeatedRuns
+            || campaign is not { Program: { IsOpen: true } program, Graph.Program: < 0 })
+        {
+            return;
+        }
+
+        program.State = ProgramState.Canceled;
+        program.Failures.Clear();
+        IEnumerable<int> waiting = Enumerable.Range(0, campaign.Activities.Length).Where(index =>
+            campaign.Activities[index].State != ActivityState.Running && campaign.Graph.Activities[index].Hook is null);
+        Withdraw(campaign, waiting, $"campaign {resume} has resumed it", applied);
+        campaign.State = ActivityState.Running;
+        RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+    }
+
     // Older agents skip these fields, and another site delegates only single activities.
     private LogEntry.CampaignSubmitted ClosedUnlessKnown(LogEntry.CampaignSubmitted submitted)
     {

@@ -83,6 +83,11 @@ internal sealed partial class CampaignLedger
             ? $"'swarm campaign retry {campaign.Graph.Id} @{index}'"
             : $"the file with --resume {campaign.Graph.Id} --rerun "
                 + Printable.Of(campaign.Graph.Activities[index].Name));
+        if (_protocol >= ProtocolVersion.RepeatedRuns && campaign.Starts.Rival is { } rival)
+        {
+            remedy = $"; it starts at most once, so go on with --resume {rival}";
+        }
+
         ChangeReason reason = new(ErrorCode.AlreadyStarted, FailureMessage.AfterCause(cause.Message, remedy))
         {
             Facts = cause.Facts with { LastCode = cause.Code, IsRead = false },

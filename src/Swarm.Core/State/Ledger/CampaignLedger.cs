@@ -194,6 +194,7 @@ internal sealed partial class CampaignLedger
         if (_finder.ResumedBy(campaign).FirstOrDefault() is { IsFinal: false } overtaken)
         {
             FindRival(overtaken);
+            CloseResumed(overtaken, graph.Id, applied);
         }
 
         applied.Accepted = campaign;
