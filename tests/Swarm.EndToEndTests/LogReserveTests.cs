@@ -66,6 +66,23 @@ public sealed class LogReserveTests(TestPrograms programs, ITestOutputHelper out
     }
 
     [Fact]
+    public async Task A_step_that_starts_at_most_once_stores_its_result_in_the_reserve()
+    {
+        await using Host host = await Host.StartAsync(programs, output);
+        host.Swarm.Home.File("c.cs", """
+            using static Swarm.Sdk.StepFile;
+            var c = new Swarm.Sdk.Campaign("sample");
+            c.Step("scan").Bash($"mkdir -p {Out("scan")}; cd scan; fallocate -l 260M big; seq 300 | split -l 1")
+                .AtMostOnce();
+            await c.DispatchAsync();
+            """);
+
+        (await host.Swarm.RunAsync("campaign", "run", "c.cs")).AssertSuccess();
+
+        await host.WaitForStatusAsync("has 0 MiB of disk space left beside the log's reserve");
+    }
+
+    [Fact]
     public async Task The_remedies_of_the_status_work_on_a_disk_that_others_have_filled()
     {
         await using Host host = await Host.StartAsync(programs, output);

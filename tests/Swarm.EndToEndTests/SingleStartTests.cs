@@ -23,6 +23,12 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
         Assert.Equal(ExitCode.Failed, (await run.WaitAsync(s_limit)).ExitCode);
         Assert.Equal("AlreadyStarted", (await swarm.WaitForEndAsync(first, "a")).CodeOf("ablate"));
         await swarm["b"].StartAsync();
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("data", "get", first, "left", "--leftovers")).ExitCode == 0
+                && Directory.Exists(swarm.Home.File("left/ablate")),
+            s_limit,
+            "what it had measured can be fetched");
+        Assert.Equal(["half"], Directory.GetFiles(swarm.Home.File("left/ablate")).Select(Path.GetFileName));
         swarm.Open("gate");
         CommandResult bare = (await swarm.RunAsync("campaign", "retry", first, "--agent", "a")).AssertSuccess();
         Assert.Contains("has to be named: 'ablate'", bare.Error);
@@ -63,6 +69,64 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
         swarm.Open("go");
         (await RunAsync(swarm, "--id", "second")).AssertSuccess();
         Assert.Equal(["1", "2", "1", "2", "3"], swarm.Executions());
+
+        // A resume closes the campaign that it continues, which then is no reason for a refusal.
+        File.Delete(swarm.Home.File("go"));
+        await RunAsync(swarm, "--id", "third");
+        swarm.Open("go");
+        Assert.DoesNotContain("still running", (await RunAsync(swarm, "--resume", "third")).AssertSuccess().Error);
+        Assert.Equal(["1", "2", "3"], swarm.Executions().Skip(5));
+        Assert.Equal("Canceled", (await swarm.WaitForEndAsync("third", "a")).State);
+        (await RunAsync(swarm)).AssertSuccess();
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task What_a_canceled_one_has_measured_can_be_fetched()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "b");
+        swarm.Home.File("c.cs", Ablation(swarm, ""));
+        (await swarm.RunAsync("campaign", "run", "c.cs", "--detach")).AssertSuccess();
+        await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "it has started");
+
+        (await swarm.RunAsync("campaign", "cancel", "last")).AssertSuccess();
+
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("data", "get", "last", "left", "--leftovers")).ExitCode == 0
+                && File.Exists(swarm.Home.File("left/ablate/half")),
+            s_limit,
+            "it can be fetched");
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_result_that_waits_for_its_destination_outlasts_a_stop_of_its_agent()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        string tool =
+            swarm.Home.File("put", $"touch $0.tried; [ -e {swarm.Home.File("gate")} ] || exit 75; cp \"$1\" \"$2\"");
+        string config = swarm.Home.File("tape.yaml", $$"""
+            movers.commands:
+              - schemes: [tape]
+                get: [cp, "{path}", "{file}"]
+                put: [sh, {{tool}}, "{file}", "{path}"]
+                unreachableExitCode: 75
+            """);
+        TestAgent agent = await swarm.AddAsync("a", "--config", config);
+        swarm.Home.File("c.cs", $$"""
+            var c = new Swarm.Sdk.Campaign("sample");
+            c.Step("ablate").Bash($"echo ablate >> {{swarm.ExecutionLog}}; echo 1 > spectrum")
+                .Writes("url:tape://{{swarm.Home.File("spectrum")}}").AtMostOnce();
+            await c.DispatchAsync();
+            """);
+        (await RunAsync(swarm, "--detach", "--id", "first")).AssertSuccess();
+        await Until.HoldsAsync(() => File.Exists($"{tool}.tried"), s_limit, "the upload was tried");
+
+        (await swarm.RunAsync("agent", "stop", "a", "--grace", "0")).AssertSuccess();
+        swarm.Open("gate");
+        await agent.StartAsync("--config", config);
+
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync("first", "a")).State);
+        Assert.Equal("1\n", await File.ReadAllTextAsync(swarm.Home.File("spectrum")));
+        Assert.Single(swarm.Executions());
     }
 
     [RequiresTool("nats-server")]
@@ -136,7 +200,7 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
     private static string Ablation(TestSwarm swarm, string settings) => $$"""
         using static Swarm.Sdk.StepFile;
         var c = new Swarm.Sdk.Campaign("sample");
-        var ablate = c.Step("ablate").Bash($"echo ablate $$ - >> {{swarm.ExecutionLog}}; "
+        var ablate = c.Step("ablate").Bash($"echo 1 > half; echo ablate $$ - >> {{swarm.ExecutionLog}}; "
             + $"until [ -e {{swarm.Home.File("gate")}} ]; do sleep 0.1; done; echo 1 > {Out("spectrum")}")
             .On("b").AtMostOnce(){{settings}};
         c.Step("fit").Bash($"cat {ablate.Output} > {Result("fit")}");

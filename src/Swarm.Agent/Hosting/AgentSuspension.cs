@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
@@ -9,7 +10,8 @@ namespace Swarm.Agent.Hosting;
 
 /// <summary>
 /// Ends the agent at SIGTERM, which speaks only of its own host. The local programs stop as usual. For the work on
-/// workers and in batch jobs it is a restart that takes longer: the next process adopts that.
+/// workers and in batch jobs it is a restart that takes longer: the next process adopts that. <c>swarm agent stop</c>
+/// ends that work too, and leaves only the unreported results of steps that cannot run again.
 /// </summary>
 internal sealed class AgentSuspension(
     AgentOptions options,
@@ -30,22 +32,26 @@ internal sealed class AgentSuspension(
     internal async Task RunAsync()
     {
         CancellationToken none = CancellationToken.None;
-        if (program is not { IsTerminated: true } || options.Shift.Lasts is not null || lifetime.Request is not null
-            || !core.IsRunning || !runner.Unfinished.Any(run => run.OutlastsHost)
+        ShutdownRequest? stop = lifetime.Request;
+        if (program is null || (stop is null && !program.IsTerminated) || options.Shift.Lasts is not null
+            || !core.IsRunning
+            || !runner.Unfinished.Any(run => stop is null ? run.OutlastsHost : run.Scope.Spec.StartsOnce)
             || await reader.QueryAsync((state, _) => state.Queries.Protocol < ProtocolVersion.Leases, none))
         {
             return;
         }
 
-        runner.IsSuspending = true;
+        bool IsLeft(RunState run) =>
+            stop is null ? run.OutlastsHost : run.Scope is { Spec.StartsOnce: true, Recorder.HasEnded: true };
+        runner.IsLeftToNextProcess = IsLeft;
         await (pilots.Fleet?.EndAsync() ?? Task.CompletedTask);
         await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), none);
 
         // The core starts no further run once it has read that.
         await reader.WaitAsync(state => state.IsDraining, s_inputTimeout, none);
-        await WhenEndedAsync([.. runner.Unfinished.Where(run => !run.RunsElsewhere)]).WaitAsync(options.Grace, time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        RunState[] late = [.. runner.Unfinished.Where(run => !run.OutlastsHost)];
+        await WhenEndedAsync([.. runner.Unfinished.Where(run => stop is not null || !run.RunsElsewhere)])
+            .WaitAsync(stop?.Grace ?? options.Grace, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        RunState[] late = [.. runner.Unfinished.Where(run => !IsLeft(run))];
         await Task.WhenAll(late.Select(run => run.CancelAsync()));
         await WhenEndedAsync(late);
 

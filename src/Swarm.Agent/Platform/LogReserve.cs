@@ -20,6 +20,9 @@ internal sealed class LogReserve : IDisposable
     // Disks belong to the host, so every writer of the process sees the same reserves.
     private static ImmutableArray<LogReserve> s_held = [];
 
+    // A result is stored by many writers that do not know its step.
+    private static readonly AsyncLocal<bool> s_isLent = new();
+
     private readonly Lock _gate = new();
     private readonly string _folder;
     private readonly ulong? _device;
@@ -53,11 +56,17 @@ internal sealed class LogReserve : IDisposable
     internal static bool IsSpentAt(string path) => At(path) is { } reserve
         && reserve.MeasureRoom() < -reserve.BallastBytes;
 
+    /// <summary>
+    /// Lets the rest of the calling async method write until the reserve <see cref="IsSpentAt">is spent</see>. It is
+    /// for storing what cannot be made again.
+    /// </summary>
+    internal static void Lend() => s_isLent.Value = true;
+
     /// <summary>Fails as a write to a full disk does, if the write would take from the reserve.</summary>
     /// <exception cref="IOException">It would.</exception>
     internal static void RequireRoom(string path, long sizeBytes)
     {
-        if (RoomAt(path) < sizeBytes)
+        if (At(path) is { } reserve && reserve.MeasureRoom() + (s_isLent.Value ? reserve.BallastBytes : 0) < sizeBytes)
         {
             throw new IOException(Marshal.GetPInvokeErrorMessage(DiskFailure.NoSpace), DiskFailure.NoSpace);
         }

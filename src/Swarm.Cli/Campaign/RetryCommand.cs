@@ -54,7 +54,7 @@ internal static class RetryCommand
             ? "'swarm trigger update', and touch the file or marker that fired it"
             : $"'swarm campaign run FILE --resume {id}{context.AgentFlag}' instead";
         context.Terminal.WriteMessage(reopened == 0
-            ? "There was nothing to retry."
+            ? $"There was nothing {(warning.Length > 0 ? "else " : "")}to retry."
             : "The retry uses the commands and files as they were submitted. If you have changed one, run "
                 + $"{instead}.\nFollow it with 'swarm campaign watch {id}{context.AgentFlag}'.");
         return ExitCode.Done;

@@ -101,6 +101,6 @@ public sealed class WorkspaceRetentionTests : IDisposable
         using RunRecords records = new(_folders);
         ResumableWorkspaces resumable = new(() => _freeBytes, _time);
         ExecutionOptions options = new() { MaxKeptWorkspaces = maxKept };
-        return (new WorkspaceRetention(options, _folders, records, resumable, _time), resumable);
+        return (new WorkspaceRetention(options, _folders, records, resumable, new(_folders, _time), _time), resumable);
     }
 }

@@ -233,7 +233,7 @@ internal sealed class CampaignRequestHandler(
         return spared.Count == 0 ? ""
             : $"Not retried, because a step that starts at most once has to be named: {string.Join(", ", names)}"
                 + (spared.Count > MaxNamed ? $" and {spared.Count - MaxNamed} more" : "")
-                + $". To start the first again, run 'swarm campaign retry {campaign.Graph.Id} @{spared[0]}'.";
+                + $". To start the first again, run 'swarm campaign retry {campaign.Graph.Id} @{spared[0]}'";
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(

@@ -12,7 +12,7 @@ namespace Swarm.Agent.Control.Campaigns;
 internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
 {
     /// <summary>
-    /// The changes that ended those attempts, each with the activity's name in this campaign. That of an attempt that
+    /// A change of each such attempt, with the activity's name in this campaign. That of an attempt that
     /// was followed by another has its number too.
     /// </summary>
     /// <param name="campaign">A selector of the campaign.</param>
@@ -53,12 +53,25 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
         return kept;
     }
 
-    // Up to 0.5.0, a failed project kept its files without reporting that.
     private CampaignChange[] EndsOf(CampaignGraph graph) =>
     [
-        .. watch.ChangesOf(graph.Id)
-            .Where(end => end.Facts.AreLeftoversKept || (end is { State: ActivityState.Failed, Activity: >= 0 }
-                && EngineProjects.IsProject(graph.Activities[end.Activity])))
-            .DistinctBy(end => (end.Activity, end.Attempt)),
+        .. watch.ChangesOf(graph.Id).Where(change => change.Activity >= 0)
+            .GroupBy(change => (change.Activity, change.Attempt))
+            .Select(attempt => attempt.FirstOrDefault(change => change.Facts.AreLeftoversKept)
+                ?? FindUnreported(graph.Activities[attempt.Key.Activity], attempt))
+            .OfType<CampaignChange>(),
     ];
+
+    // An agent that has crashed or lost its attempt keeps irreplaceable files without reporting that. Up to 0.5.0, so
+    // did a failed project.
+    private static CampaignChange? FindUnreported(ActivitySpec activity, IEnumerable<CampaignChange> changes)
+    {
+        if (activity.StartsOnce && !changes.Any(change => change.State == ActivityState.Completed))
+        {
+            return changes.FirstOrDefault(change => change.State == ActivityState.Running);
+        }
+
+        return EngineProjects.IsProject(activity)
+            ? changes.FirstOrDefault(change => change.State == ActivityState.Failed) : null;
+    }
 }

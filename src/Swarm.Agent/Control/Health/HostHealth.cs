@@ -180,8 +180,9 @@ internal sealed class HostHealth(
                 if (DiskCheck.IsLow(freeBytes, disk.TotalSize) && reported != disk.TotalSize)
                 {
                     reported = disk.TotalSize;
-                    findings.Add(Problem(
-                        Disk, _name, $"{what} has {freeBytes >> 20} MiB of disk space left", GetDiskRemedy(folder)));
+                    string left = $"{what} has {freeBytes >> 20} MiB of disk space left"
+                        + (LogReserve.SizeAt(folder) > 0 ? " beside the log's reserve" : "");
+                    findings.Add(Problem(Disk, _name, left, GetDiskRemedy(folder)));
                 }
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -38,12 +38,21 @@ internal sealed class LeftoverRequestHandler(
             AgentId holder = change.Agent!.Value;
             ActivityId activity = new(change.Campaign, change.Activity);
             PeerLogQuery query = new(activity, watch.RunOf(activity, change.Attempt), false, 0);
+            if (holder != facts.Agent && view.Find(holder) is null)
+            {
+                failures[holder] = $"agent {holder}, which has them, is not in the swarm now";
+            }
+
             await using IAsyncEnumerator<V1.LeftoverChunk> chunks =
                 Open(holder, view, query, cancellationToken).GetAsyncEnumerator(cancellationToken);
             while (!failures.ContainsKey(holder) && await TryNextAsync(chunks, holder, failures))
             {
-                chunks.Current.Activity = name;
-                yield return chunks.Current;
+                // An attempt whose end its agent has not reported may have written nothing.
+                if (chunks.Current.Problem.Length == 0 || change.State != ActivityState.Running)
+                {
+                    chunks.Current.Activity = name;
+                    yield return chunks.Current;
+                }
             }
 
             if (failures.TryGetValue(holder, out string? problem))
@@ -127,8 +136,8 @@ internal sealed class LeftoverRequestHandler(
             return ReadHereAsync(query, cancellationToken);
         }
 
-        V1.LeftoverChunk[] away = [new() { Problem = $"agent {holder}, which has them, is not in the swarm now" }];
         return view.Find(holder) is { } member
-            ? peers.LeftoversAsync(member.Agent, member.Endpoint, query, cancellationToken) : away.ToAsyncEnumerable();
+            ? peers.LeftoversAsync(member.Agent, member.Endpoint, query, cancellationToken)
+            : AsyncEnumerable.Empty<V1.LeftoverChunk>();
     }
 }

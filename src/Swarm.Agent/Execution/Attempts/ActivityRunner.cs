@@ -83,7 +83,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, agent);
         _software = new EnvironmentResolver(processes, fabric);
-        _kept = new WorkspaceRetention(options, fabric.Folders, records, staging.Resumable, time);
+        _kept = new WorkspaceRetention(options, fabric.Folders, records, staging.Resumable, staging.Leftovers, time);
         _earlier = new EarlierAttempts(fabric, records, keepers, _kept, _tasks, record => EndOnWorker?.Invoke(record));
         _digests = new InputDigests(fabric.Outside);
         _checker = new ReuseChecker(
@@ -135,8 +135,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Canceled when this process is about to be replaced.</summary>
     internal CancellationToken Restarting { get; init; }
 
-    /// <summary>Whether this process is ending, and leaves to the next what outlasts this host.</summary>
-    internal bool IsSuspending { get; set; }
+    /// <summary>Tells which attempts this process leaves to the next; null unless it is ending in that way.</summary>
+    internal Func<RunState, bool>? IsLeftToNextProcess { get; set; }
 
     /// <summary>The attempts that have not ended.</summary>
     internal IEnumerable<RunState> Unfinished => _runs.Values.Where(run => !run.Settled.Task.IsCompleted);
@@ -253,7 +253,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
     internal void Preempt(ActivityId activity, Attempt attempt)
     {
-        if (_runs.TryGetValue((activity, attempt), out RunState? state) && !(IsSuspending && state.OutlastsHost))
+        if (_runs.TryGetValue((activity, attempt), out RunState? state) && IsLeftToNextProcess?.Invoke(state) != true)
         {
             _tasks.Start(state.PreemptAsync);
         }
@@ -400,7 +400,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         if (!state.IsCanceled)
         {
-            outcome = await run.SaveCheckpointAsync(outcome, IsSuspending || _stopToken.IsCancellationRequested);
+            bool isStopping = IsLeftToNextProcess is not null || _stopToken.IsCancellationRequested;
+            outcome = await run.SaveCheckpointAsync(outcome, isStopping);
             outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
             outcome = run.KeepLeftovers(outcome);
         }
@@ -632,7 +633,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         // A job that could not be canceled keeps its folder, so that a restarted agent tries again.
         if ((plugin is null || reason is null) && !PublishItem.IsIn(job.Folder))
         {
-            FolderRemoval.Remove(job.Folder);
+            _kept.Remove(job.Folder);
         }
     });
 
@@ -659,6 +660,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 await _staging.Publisher.PublishLeftoverAsync(folder, CancellationToken.None);
             }
 
+            if (state?.Scope.Spec.StartsOnce != false)
+            {
+                IrreplaceableWork.Unmark(folder);
+            }
+
             await RemoveAsync(folder, state);
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
@@ -672,7 +678,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         if (state is null)
         {
             await _staging.Sender.AbandonAsync(folder);
-            FolderRemoval.Remove(folder);
+            _kept.Remove(folder);
         }
         else
         {

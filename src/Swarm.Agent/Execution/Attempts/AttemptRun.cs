@@ -32,6 +32,12 @@ internal sealed class AttemptRun(
     internal async ValueTask<AttemptResult> RunAsync(
         CancellationToken interruption, CancellationToken cancellationToken)
     {
+        if (attempt.Spec.StartsOnce)
+        {
+            // It does not begin in the reserve (DiskNeeds), but it may end there.
+            LogReserve.Lend();
+        }
+
         AttemptResult result = attempt.Order.Reuse is { } candidate
             ? await checker.CheckAsync(attempt, candidate, cancellationToken)
             : await ProduceAsync(interruption, cancellationToken);

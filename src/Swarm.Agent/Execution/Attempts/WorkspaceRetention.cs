@@ -17,6 +17,7 @@ internal sealed class WorkspaceRetention
 
     private readonly ExecutionOptions _options;
     private readonly ResumableWorkspaces _resumable;
+    private readonly LeftoverStore _leftovers;
     private readonly Queue<string> _kept = new();
     private readonly HashSet<string> _inherited = [];
     private readonly Lock _gate = new();
@@ -27,10 +28,12 @@ internal sealed class WorkspaceRetention
         AgentFolders folders,
         RunRecords records,
         ResumableWorkspaces resumable,
+        LeftoverStore leftovers,
         TimeProvider time)
     {
         _options = options;
         _resumable = resumable;
+        _leftovers = leftovers;
         if (Directory.Exists(folders.Runs))
         {
             DateTime old = time.GetUtcNow().UtcDateTime - s_unpublished;
@@ -41,7 +44,10 @@ internal sealed class WorkspaceRetention
                     || !(PublishItem.IsIn(run.FullName) || SavedJobHandle.IsIn(run.FullName)))
                 .OrderBy(run => run.LastWriteTimeUtc))
             {
-                _kept.Enqueue(left.FullName);
+                if (IrreplaceableWork.TryRescue(left.FullName, leftovers))
+                {
+                    _kept.Enqueue(left.FullName);
+                }
             }
 
             DropAllBut(options.MaxKeptWorkspaces);
@@ -95,6 +101,11 @@ internal sealed class WorkspaceRetention
             RemoveInherited(workspace);
         }
 
+        if (workspace.Order.Spec.StartsOnce && !IrreplaceableWork.TryRescue(workspace.Root, _leftovers))
+        {
+            return;
+        }
+
         if (Keeps(workspace, outcome))
         {
             if (outcome is ActivityOutcome.Succeeded)
@@ -114,6 +125,11 @@ internal sealed class WorkspaceRetention
     internal void Keep(string folder)
     {
         SavedJobHandle.Delete(folder);
+        if (!IrreplaceableWork.TryRescue(folder, _leftovers))
+        {
+            return;
+        }
+
         if (_options.KeepWorkspaces == KeepWorkspaces.Never)
         {
             FolderRemoval.Remove(folder);
@@ -126,6 +142,15 @@ internal sealed class WorkspaceRetention
         }
 
         DropAllBut(_options.MaxKeptWorkspaces);
+    }
+
+    /// <summary>Deletes the workspace of an earlier process, once its irreplaceable files are leftovers.</summary>
+    internal void Remove(string folder)
+    {
+        if (IrreplaceableWork.TryRescue(folder, _leftovers))
+        {
+            FolderRemoval.Remove(folder);
+        }
     }
 
     private bool Keeps(Workspace workspace, ActivityOutcome outcome) =>

@@ -109,7 +109,7 @@ internal sealed class CollectStage(AttemptScope attempt)
                 async () => recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken));
         }
 
-        if (ran.Answer is not null && attempt.Reusable is { } content)
+        if (ran.Answer is not null && !attempt.Spec.StartsOnce && attempt.Reusable is { } content)
         {
             Services.Staging.Spares.Offer(attempt.Workspace, content);
         }

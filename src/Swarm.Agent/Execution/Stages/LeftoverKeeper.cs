@@ -7,7 +7,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Stages;
 
-/// <summary>Keeps the <see cref="Leftovers"/> of an attempt, and words its warning. This never fails.</summary>
+/// <summary>Keeps the <see cref="Leftovers"/> of an attempt, and words its warning.</summary>
 internal static class LeftoverKeeper
 {
     /// <summary>A success with the warning of <see cref="Keep"/> as its last line.</summary>
@@ -65,14 +65,22 @@ internal static class LeftoverKeeper
             [.. names.Take(Leftovers.MaxNamed + 1).Select(staged.Secrets.Mask)];
     }
 
+    /// <inheritdoc cref="IrreplaceableWork.Mark"/>
+    internal static void Protect(AttemptScope attempt)
+    {
+        if (MayHaveLeftovers(attempt))
+        {
+            IrreplaceableWork.Mark(attempt.Workspace);
+        }
+    }
+
     /// <summary>
     /// Keeps what an unsuccessful attempt had made. The message says so if that is costly to make again.
     /// </summary>
     internal static ActivityOutcome KeepWork(AttemptScope attempt, StagedInputs inputs, ActivityOutcome outcome)
     {
         (Workspace workspace, ActivitySpec spec) = (attempt.Workspace, attempt.Spec);
-        if (!workspace.IsCreated || PluginTraits.StartsNoProgram(spec)
-            || !LeftoverStore.Takes(spec, attempt.Services.Options))
+        if (!MayHaveLeftovers(attempt))
         {
             return outcome;
         }
@@ -88,6 +96,7 @@ internal static class LeftoverKeeper
             // The workspace stays, for inspection or for the next attempt.
             attempt.Services.Staging.Leftovers.Keep(
                 attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false, isIrreplaceable: spec.StartsOnce);
+            IrreplaceableWork.Unmark(workspace.Root);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -105,6 +114,9 @@ internal static class LeftoverKeeper
             _ => outcome,
         };
     }
+
+    private static bool MayHaveLeftovers(AttemptScope attempt) => attempt.Workspace.IsCreated
+        && !PluginTraits.StartsNoProgram(attempt.Spec) && LeftoverStore.Takes(attempt.Spec, attempt.Services.Options);
 
     // The outputs are null after a failure.
     private static IEnumerable<(string Path, string Name)> Find(

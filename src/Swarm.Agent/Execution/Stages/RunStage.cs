@@ -29,7 +29,12 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         staged = staged with { PulledImage = await PullImageAsync(staged.Software, cancellationToken) };
 
         // After staging, whose failure costs no start. An adopted run is only followed, and never comes here.
-        await (attempt.Spec.StartsOnce ? attempt.Services.ClaimStart(attempt.Order, cancellationToken) : default);
+        if (attempt.Spec.StartsOnce)
+        {
+            LeftoverKeeper.Protect(attempt);
+            await attempt.Services.ClaimStart(attempt.Order, cancellationToken);
+        }
+
         return await executor.RunAsync(staged, SetupOf(staged), cancellationToken);
     }
 

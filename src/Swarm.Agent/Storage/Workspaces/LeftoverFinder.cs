@@ -50,12 +50,23 @@ internal sealed class LeftoverFinder(Workspace workspace, bool hasSucceeded)
     }
 
     /// <summary>The path by which the user knows a leftover.</summary>
-    internal string NameOf(string path) =>
-        new[] { workspace.PathOf(Leftovers.Folder), workspace.WorkingDir }
-            .FirstOrDefault(folder => RefPath.IsWithin(path, folder)) is { } top
-            ? path[(top.Length + 1)..]
-            : RefPath.IsWithin(path, workspace.AgentDir) ? $"@agentdir{path[workspace.AgentDir.Length..]}"
-            : $"@{path[(workspace.Root.Length + 1)..]}";
+    internal string NameOf(string path) => NameOf(path, workspace.Root, workspace.WorkingDir);
+
+    /// <inheritdoc cref="NameOf(string)"/>
+    internal static string NameOf(string path, string root, string workingDir)
+    {
+        foreach (string top in new[] { Path.Combine(workingDir, Leftovers.Folder), workingDir })
+        {
+            if (RefPath.IsWithin(path, top))
+            {
+                return Path.GetRelativePath(top, path);
+            }
+        }
+
+        string agentDir = Path.Combine(root, Workspace.View);
+        return RefPath.IsWithin(path, agentDir)
+            ? $"@agentdir{path[agentDir.Length..]}" : $"@{path[(root.Length + 1)..]}";
+    }
 
     /// <summary>The names in <see cref="Leftovers.DroppedList"/>.</summary>
     internal string[] ReadDropped() =>

@@ -56,8 +56,7 @@ internal sealed class Workspace
     /// <summary>
     /// The folders that hold inputs and outputs. The agent's and job scripts' own files are outside them.
     /// </summary>
-    internal IEnumerable<string> WorkFolders =>
-        new[] { AgentDir, Path.Combine(Root, Out) }.Where(Directory.Exists);
+    internal IEnumerable<string> WorkFolders => WorkFoldersOf(Root);
 
     /// <summary>The working and published paths of its outputs, in declaration order.</summary>
     internal IReadOnlyList<OutputPlace> Outputs { get; }
@@ -90,6 +89,10 @@ internal sealed class Workspace
     internal static bool HasFinishedWork(string root) =>
         (File.Exists(Path.Combine(root, ActivityContext.ElementsMark)) || File.Exists(Path.Combine(root, JobsKey)))
         && !File.Exists(Path.Combine(root, ActivityContext.UncollectedMark));
+
+    /// <summary>The <see cref="WorkFolders"/> of a <see cref="Root"/>.</summary>
+    internal static IEnumerable<string> WorkFoldersOf(string root) =>
+        new[] { Path.Combine(root, View), Path.Combine(root, Out) }.Where(Directory.Exists);
 
     /// <summary>Whether a path from <see cref="Root"/> lies below one of the <see cref="WorkFolders"/>.</summary>
     internal static bool IsInWorkFolder(string path) => path.Split('/', 2) is [View or Out, _];
