@@ -14,11 +14,10 @@ internal static class LaunchRequests
     internal static LaunchRequest For(CampaignLaunch launch, CommandContext context)
     {
         PipelineFlags flags = context.Pipeline;
-        List<string> arguments = flags.Without(launch.Arguments);
         bool isPlan = launch.Mode == CampaignNotice.PlanMode;
         return new LaunchRequest
         {
-            Arguments = arguments,
+            Arguments = launch.Arguments,
             ProgramArguments = launch.Arguments,
             ProgramFile = launch.File,
             IsForTrigger = launch.IsForTrigger,

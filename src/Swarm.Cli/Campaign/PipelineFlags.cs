@@ -6,8 +6,8 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
-/// The options for pipelines on one command line. They are read here and not by the parser, because after the campaign
-/// file they must reach its program exactly as they were typed: an older program may have options of these names.
+/// The options for pipelines on one command line. They are read here and not by the parser, because they apply only to
+/// a campaign in C#, whose SDK reports their problems.
 /// </summary>
 internal sealed class PipelineFlags
 {
@@ -57,8 +57,8 @@ internal sealed class PipelineFlags
     /// <summary>The words between the file and <c>--</c>, without the values after a '='.</summary>
     internal IReadOnlyList<string> Following { get; }
 
-    /// <summary>Whether an option stands before the file.</summary>
-    internal bool AreBeforeFile => _flags.Any(flag => flag.Index < _file);
+    /// <summary>Whether the command line has any of them.</summary>
+    internal bool AreGiven => _flags.Count > 0;
 
     /// <summary>The paths of the profiles.</summary>
     internal string[] Profiles => ValuesOf("--profile");
@@ -66,9 +66,9 @@ internal sealed class PipelineFlags
     /// <summary>The paths of the files of parameters.</summary>
     internal string[] ParameterFiles => [.. ValuesOf("--shared-params"), .. ValuesOf("--params")];
 
-    /// <summary>The command line for the parser: without the options before the file, or that of the help.</summary>
+    /// <summary>The command line for the parser: without these options, or that of the help.</summary>
     internal string[] ForParser => AsksForOwnHelp ? ["campaign", "plan", _args[_file], "--", "--help"]
-        : [.. _args.Where((_, i) => i >= _file || !_flags.Any(flag => flag.Covers(i)))];
+        : [.. _args.Where((_, i) => !_flags.Any(flag => flag.Covers(i)))];
 
     // Any other program would run, and might do something.
     private bool AsksForOwnHelp => _file >= 0 && _args.Skip(_file + 1).Any(argument => argument is "--help" or "-h")
@@ -87,22 +87,7 @@ internal sealed class PipelineFlags
         return command;
     }
 
-    /// <summary>The program's arguments without these options.</summary>
-    internal List<string> Without(IReadOnlyList<string> arguments)
-    {
-        List<string> rest = [.. arguments];
-        foreach (Flag flag in _flags.Where(flag => flag.Index > _file))
-        {
-            if (rest.IndexOf(_args[flag.Index]) is >= 0 and int at)
-            {
-                rest.RemoveRange(at, Math.Min(flag.Length, rest.Count - at));
-            }
-        }
-
-        return rest;
-    }
-
-    /// <summary>Reads their files. Problems are passed on, since they count only if the options are Swarm's.</summary>
+    /// <summary>Reads their files. The SDK reports the problems, together with those of the campaign.</summary>
     internal PipelineOptions Read(Func<string, string?> environment)
     {
         List<CampaignProblem> problems =
@@ -122,8 +107,6 @@ internal sealed class PipelineFlags
 
         return new PipelineOptions
         {
-            Given = [.. _flags.Select(flag => flag.Name).Distinct()],
-            AreBeforeFile = AreBeforeFile,
             Values = values.Values.Where(one => !one.IsNull).ToDictionary(one => one.Name, one => one.Texts),
             SharedKeys = [.. shared.Select(one => one.Name)],
             Unusable = values.Where(one => one.Value.Problem is not null)

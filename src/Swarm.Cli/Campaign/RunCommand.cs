@@ -206,10 +206,10 @@ internal static class RunCommand
                         + "Swarm.Sdk"]);
                 }
 
-                if (context.Pipeline.AreBeforeFile && !received.Notice.ReadsLaunch)
+                if (context.Pipeline.AreGiven && !received.Notice.ReadsLaunch)
                 {
                     context.Terminal.Warn(
-                        [$"'{options.File.Name}' references an SDK that ignores the options before the file; upgrade "
+                        [$"'{options.File.Name}' references an SDK that ignores the options for pipelines; upgrade "
                         + "its Swarm.Sdk"]);
                 }
 

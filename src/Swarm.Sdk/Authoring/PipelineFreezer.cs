@@ -28,7 +28,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
     internal ActivitySpec[] Freeze()
     {
         campaign.Parameters?.RequireComplete();
-        PipelineOptions options = OptionsFor();
+        PipelineOptions options = campaign.Launch.Pipeline;
         problems.AddRange(options.Problems);
         if (campaign.Parameters is null && open?.Graph is null && !options.Values.Keys.All(ParameterDraft.IsExtension))
         {
@@ -67,22 +67,6 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
                 .SelectMany(one => one.Results).Select(saved => saved.Path).Distinct(),
         ];
         return [.. activities.Select(WithUserFiles)];
-    }
-
-    // A program that was written before these options existed may have its own of the same names.
-    private PipelineOptions OptionsFor()
-    {
-        PipelineOptions options = campaign.Launch.Pipeline;
-        if (options.Given.Count == 0 || options.AreBeforeFile || campaign.Parameters is not null || open is not null
-            || ProfileBinder.WithBodies(campaign).Any(activity => activity.Draft.Step is not null))
-        {
-            return options;
-        }
-
-        Warnings.Add(
-            $"only the program gets {string.Join(" and ", options.Given)}, because it has neither steps nor "
-            + "parameters; put an option before the file for Swarm, or after '--' to silence this");
-        return new PipelineOptions();
     }
 
     private ActivitySpec WithUserFiles(ActivitySpec activity)

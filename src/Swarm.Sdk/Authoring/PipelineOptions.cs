@@ -2,18 +2,9 @@ using System.Collections.ObjectModel;
 
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>
-/// The options <c>--params</c>, <c>--profile</c>, <c>--until</c> and <c>--rerun</c>. After the campaign file they also
-/// reach the program, and are its own unless it names steps or declares parameters.
-/// </summary>
+/// <summary>The options <c>--params</c>, <c>--profile</c>, <c>--until</c> and <c>--rerun</c>.</summary>
 internal sealed record PipelineOptions
 {
-    /// <summary>The names of the options that were given.</summary>
-    public IReadOnlyList<string> Given { get; set; } = [];
-
-    /// <summary>Whether one of them comes before the file, so that all are meant for Swarm.</summary>
-    public bool AreBeforeFile { get; set; }
-
     /// <summary>The values of the file of parameters; a list has several.</summary>
     public IReadOnlyDictionary<string, string[]> Values { get; set; } = ReadOnlyDictionary<string, string[]>.Empty;
 

@@ -30,10 +30,10 @@ public sealed class PipelineOptionTests : IDisposable
     }
 
     [Theory]
-    [InlineData("x.cs --until a --params none", 2, 1)]
-    [InlineData("x.cs -- --until a", 2, 0)]
-    [InlineData("--until a x.cs", 1, 0)]
-    public async Task A_program_without_steps_keeps_its_own_options(string line, int activities, int warnings)
+    [InlineData("x.cs --until a -- liver", 1, "x.cs -- liver")]
+    [InlineData("x.cs -- --until a", 2, "x.cs -- --until a")]
+    [InlineData("--until=a x.cs liver", 1, "x.cs liver")]
+    public async Task The_program_gets_such_an_option_only_after_two_dashes(string line, int activities, string rest)
     {
         string[] words = line.Split(' ');
         Campaign campaign = Start(words);
@@ -41,10 +41,9 @@ public sealed class PipelineOptionTests : IDisposable
 
         FrozenCampaign frozen = await campaign.FreezeAsync(default);
 
-        Assert.Equal((activities, warnings), (frozen.Graph.Activities.Count, frozen.Warnings.Count));
+        Assert.Equal((activities, 0), (frozen.Graph.Activities.Count, frozen.Warnings.Count));
         Assert.Equal(
-            ["campaign", "run", .. words.SkipWhile(word => word != "x.cs")],
-            new PipelineFlags(["campaign", "run", .. words]).ForParser);
+            ["campaign", "run", .. rest.Split(' ')], new PipelineFlags(["campaign", "run", .. words]).ForParser);
     }
 
     [Theory]
