@@ -259,6 +259,26 @@ public sealed class CommandMoverTests : TestWithPrograms
             Directory.GetFiles(shelf, "*", SearchOption.AllDirectories).Select(File.ReadAllText).Order());
     }
 
+    [Fact]
+    public async Task A_file_that_such_a_command_cannot_download_is_not_replaced()
+    {
+        CommandOptions command = new()
+        {
+            Schemes = ["tape"],
+            Get = ["sh", "-c", "test -e \"$0\" && exit 1; exit 2", "{path}", "{file}"],
+            Put = ["install", "-D", "{file}", "{path}"],
+            MissingExitCode = 2,
+        };
+        await using TestNet net = new() { ExtraMovers = { await MoverAsync(new() { Commands = [command] }, "tape") } };
+        string own = _files.Write("shelf/a", "by hand");
+
+        ActivityOutcome.Failed failed =
+            await net.Add("alpha").Fail(Orders.Single(Orders.Sh("make", "echo new > a", $"url:tape://{own}")));
+
+        Assert.Contains("cannot be copied aside", failed.Message);
+        Assert.Equal("by hand", await File.ReadAllTextAsync(own));
+    }
+
     private async Task<IDataMover> MoverAsync(MoverOptions options, string scheme, int stallSeconds = 30)
     {
         MoverTools tools = new(_runner, TimeSpan.FromSeconds(stallSeconds), TimeProvider.System);

@@ -167,7 +167,7 @@ internal sealed class UploadGuard(
         }
     }
 
-    // Only a download shows whether an unlisted file exists, and a site's own command fails alike for every cause.
+    // Only a download shows whether an unlisted file exists. It is absent if that fails as for a name that is unused.
     private async Task<bool> TryFetchAsync(MoveRequest fetch, CancellationToken cancellationToken)
     {
         try
@@ -175,15 +175,38 @@ internal sealed class UploadGuard(
             await mover.FetchAsync(fetch, cancellationToken);
             return true;
         }
-        catch (SwarmException absent) when (fetch.Files is [{ SizeBytes: < 0 }] && absent is
+        catch (SwarmException failure) when (fetch.Files is [{ SizeBytes: < 0 } file] && !IsTemporary(failure))
         {
-            Code: not (ErrorCode.PeerUnreachable or ErrorCode.DiskFull),
-            Outage: not { Kind: OutageKind.Server },
-        })
-        {
-            return false;
+            MoveRequest unused = fetch with
+            {
+                Remote = new(fetch.Remote.Scheme, $"{UrlOf(file).Rest}.{Guid.NewGuid():N}"),
+                Files = [new("", -1)],
+                LocalPath = Path.Combine(scratch, "unused"),
+            };
+            if (failure.Code == ErrorCode.InputMissing || await FailsAsync(unused, failure.Code, cancellationToken))
+            {
+                return false;
+            }
+
+            throw new SwarmException(ErrorCode.PeerRefused, failure.Message, failure);
         }
     }
+
+    private async Task<bool> FailsAsync(MoveRequest fetch, ErrorCode expected, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await mover.FetchAsync(fetch, cancellationToken);
+            return false;
+        }
+        catch (SwarmException failure) when (!IsTemporary(failure))
+        {
+            return failure.Code == expected;
+        }
+    }
+
+    private static bool IsTemporary(SwarmException failure) =>
+        failure.Code is ErrorCode.PeerUnreachable or ErrorCode.DiskFull || failure.Outage?.Kind == OutageKind.Server;
 
     // The digest in the name makes a repeated copy harmless. The original's mode is unknown, and may be private.
     private async Task<string> CopyAsideAsync(
