@@ -24,7 +24,7 @@ internal static class CommandLinePasswords
         Of("iinit", "", FlagValue, between: ""),
 
         // These take the user and the password in one word.
-        Of("curl", $@"(?:-[a-zA-Z]*u{Gap}*|--user(?:=|{Gap}+))[""']?(?:[\w.@-]+:)?", LoginPassword),
+        Of("curl", $@"(?:-[a-zA-Z]*u{Gap}*|--user(?:=|{Gap}+))(?:[\w.@-]+:)?", LoginPassword),
         Of("lftp", $"(?:-u{Gap}*|--user(?:=|{Gap}+))", FlagValue),
         Of("smbclient|smbget|smbcacls|rpcclient", $"(?:-U{Gap}*|--user(?:=|{Gap}+))", FlagValue),
         Of("sqlplus|sqlldr|expdp|impdp|rman", "(?:userid=)?", $@"(?:'\w+/[^']*'|""\w+/[^""]*""|\w+/{Value})"),
@@ -59,7 +59,7 @@ internal static class CommandLinePasswords
     private static ScreenedRegex Of(
         string tools, string flag, string password, string suffix = "", string between = Others) =>
         new(
-            $@"(\b(?:{tools}){suffix}{between}{Gap}+{flag}){password}",
+            $@"(\b(?:{tools}){suffix}{between}{Gap}+{flag}){password}{WordEnd}",
             suffix.Length > 0 ? $@"\b(?:{tools})" : $@"\b(?:{tools})\b",
             RegexOptions.CultureInvariant);
 }

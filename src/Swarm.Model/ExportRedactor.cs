@@ -18,8 +18,11 @@ internal static class ExportRedactor
     // A flag that another one follows has no value, and the other one may have a secret.
     internal const string FlagValue = $@"(?:{Quoted}|-?(?:\\[^\r\n]|[^\s;&|""'\\-]){Unquoted}*)";
 
+    // The rest of a shell's word, whose parts may be quoted.
+    internal const string WordEnd = $"(?:{Quoted}|{Unquoted})*";
+
     // It may contain a semicolon, but one at its end is the shell's.
-    internal const string LoginPassword = @"[^\s""']*[^\s""';]";
+    internal const string LoginPassword = $@"(?:{Quoted}|[^\s""'])*(?:{Quoted}|[^\s""';])";
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
@@ -45,7 +48,9 @@ internal static class ExportRedactor
     private static readonly ScreenedRegex s_flag =
         new($@"({FlagStart}-{SecretPatterns.Name}{Gap}+){FlagValue}", SecretPatterns.NameWord, Options);
     private static readonly ScreenedRegex s_login =
-        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:){LoginPassword}", LoginFlag, Options);
+        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[a-z0-9_.@-]+:){LoginPassword}", LoginFlag, Options);
+    private static readonly ScreenedRegex s_quotedLogin =
+        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[""'][a-z0-9_.@-]+:)[^""'\n]+", LoginFlag, Options);
     private static readonly ScreenedRegex s_header =
         new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", "authorization|cookie|bearer", Options);
     private static readonly ScreenedRegex s_name = new($"^{SecretPatterns.Name}$", SecretPatterns.NameWord, Options);
@@ -54,7 +59,7 @@ internal static class ExportRedactor
 
     // The first group of each is the text before the secret.
     private static readonly ScreenedRegex[] s_values =
-        [s_header, s_assignment, s_flag, s_login, .. CommandLinePasswords.Patterns];
+        [s_header, s_assignment, s_flag, s_login, s_quotedLogin, .. CommandLinePasswords.Patterns];
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text) =>

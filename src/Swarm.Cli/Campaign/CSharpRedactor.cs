@@ -36,26 +36,28 @@ internal sealed partial class CSharpRedactor
     private readonly List<CSharpToken> _tokens;
 
     // The variables that are used where a secret stands.
-    private readonly HashSet<string> _secretVariables = [];
+    private readonly HashSet<string> _secretVariables;
 
-    private CSharpRedactor(string source) => _tokens = CSharpToken.Split(source);
+    private CSharpRedactor(string source, HashSet<string> secretVariables)
+    {
+        _tokens = CSharpToken.Split(source);
+        _secretVariables = secretVariables;
+    }
 
     /// <summary>The methods whose first argument is a name.</summary>
     internal static IReadOnlySet<string> NamingMethods => s_naming;
 
     /// <summary>The source without its secrets.</summary>
-    internal static string Redact(string source) => Redact(ExportRedactor.WithoutTokens(source), isSecret: false);
-
-    private static string Redact(string code, bool isSecret)
+    internal static string Redact(string source)
     {
-        CSharpRedactor redactor = new(code);
-        string first = redactor.Write(isSecret);
-        return redactor._secretVariables.Count == 0 ? first : redactor.Write(isSecret);
+        CSharpRedactor redactor = new(ExportRedactor.WithoutTokens(source), []);
+        string first = redactor.Write(isSecret: false);
+        return redactor._secretVariables.Count == 0 ? first : redactor.Write(isSecret: false);
     }
 
     private static bool NamesSecret(string name) => ExportRedactor.IsSecret(name, "?");
 
-    private static string StringOf(CSharpToken token, bool isSecret)
+    private string StringOf(CSharpToken token, bool isSecret)
     {
         string content = token.Content;
         if (token.Holes.Count > LastHole - FirstHole || content.AsSpan().ContainsAnyInRange(FirstHole, LastHole))
@@ -84,7 +86,8 @@ internal sealed partial class CSharpRedactor
             : text.Length == 0 || IsReference(text) ? text : ExportRedactor.Hidden;
         string restored = Hole().Replace(
             shown.Replace("\"", quote, StringComparison.Ordinal),
-            mark => Redact(content[token.Holes[mark.Value[0] - FirstHole]], secretHoles.Contains(mark.Value[0])));
+            mark => new CSharpRedactor(content[token.Holes[mark.Value[0] - FirstHole]], _secretVariables)
+                .Write(secretHoles.Contains(mark.Value[0])));
         return token.Open + restored + token.Close;
     }
 

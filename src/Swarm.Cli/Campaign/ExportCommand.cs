@@ -24,8 +24,8 @@ internal static class ExportCommand
     internal sealed record Options(string Campaign, string Format, WfVersion Version, FileInfo? To);
 
     /// <summary>The notice for a document that is meant to be shared.</summary>
-    internal static string HoldsCommands(string document) =>
-        $"The {document} holds the campaign's commands, without the passwords that Swarm recognises; read it before "
+    internal static string HoldsCommands(string document, string content = "commands") =>
+        $"The {document} holds the campaign's {content}, without the passwords that Swarm recognises; read it before "
         + "you share it.";
 
     internal static Command Create(CommandBinder binder)

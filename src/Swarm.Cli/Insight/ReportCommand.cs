@@ -35,7 +35,7 @@ internal static class ReportCommand
         string html = await Documents.ReportAsync(client, trace, context.AgentFlag, cancellationToken);
         FileInfo file = options.To ?? new FileInfo($"{trace.Id}.html");
         await File.WriteAllTextAsync(file.FullName, html, cancellationToken);
-        context.Terminal.WriteMessage(Campaign.ExportCommand.HoldsCommands("report"));
+        context.Terminal.WriteMessage(Campaign.ExportCommand.HoldsCommands("report", "commands and source"));
         context.Output.Write(new Report()
             .Field("campaign", "Campaign", trace.Id)
             .Field("state", "State", Cell.Of(trace.State))

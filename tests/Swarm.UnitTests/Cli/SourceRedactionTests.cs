@@ -16,6 +16,7 @@ public sealed class SourceRedactionTests
     [InlineData("""step.Run("mysql", "-h", "db", "-pletmein", "x")""", """step.Run("mysql", "-h", "db", "***", "x")""")]
     [InlineData("""step.Run("sshpass", "-p", "letmein", "ssh")""", """step.Run("sshpass", "-p", "***", "ssh")""")]
     [InlineData("""step.Bash($"curl -u {"ann:pw"} x")""", """step.Bash($"curl -u {"***"} x")""")]
+    [InlineData("""var p = "pw"; Bash($"curl -u ann:{p} x");""", """var p = "***"; Bash($"curl -u ann:{p} x");""")]
     [InlineData("""step.Run("mkdir", "-p", "out")""", """step.Run("mkdir", "-p", "out")""")]
     public void So_is_the_password_of_a_common_tool(string source, string shown) =>
         Assert.Equal(shown, CSharpRedactor.Redact(source));
