@@ -158,12 +158,18 @@ public sealed class StartCommand
     // The program of the first campaign has gone during the measurement.
     private void ResumedProgram()
     {
-        Submit("a", edit: measure => measure with { ExpectedTime = TimeSpan.FromSeconds(20) }, isOpen: true);
-        Submit("b", "a", name: "a", seconds: 0);
-        Expect("a", ActivityState.Running, starts: 1);
-        _simulator.Rest(60_000_000);
-        Expect("a", ActivityState.Completed, starts: 1);
+        TimeSpan lengthy = TimeSpan.FromSeconds(20);
+        Submit("a", edit: measure => measure with { ExpectedTime = lengthy }, pauseSeconds: 600, isOpen: true);
+        Submit("b", "a", measure => measure with { IsForced = true }, name: "a", seconds: 30);
+        Require(Witness.Process!.Core.Queries.HeaderOf(CampaignId.Parse("b")) is null, "it is resumed in mid-step");
+        Submit("c", "a", measure => measure with { ExpectedTime = lengthy }, name: "a");
+        Expect("c", ActivityState.Completed, starts: 1);
         Require(Find("a").State == ActivityState.Canceled, "the resumed campaign stays open");
+
+        // An ordinary step of the resumed campaign finishes.
+        Submit("d", edit: measure => measure with { ExpectedTime = lengthy, StartsOnce = false }, isOpen: true);
+        Submit("e", "d", measure => measure with { StartsOnce = false }, name: "d", seconds: 30);
+        Require(Find("d").Activity(Measure).State == ActivityState.Completed, "its running step was canceled");
     }
 
     private void Lease()

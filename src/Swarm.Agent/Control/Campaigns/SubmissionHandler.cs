@@ -229,7 +229,9 @@ internal sealed class SubmissionHandler(
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
                 if (core.Queries.GetRepetitionReason(document.Graph, document.Owner) is { } repetition)
                 {
-                    throw new SwarmException(ErrorCode.CampaignConflict, repetition);
+                    string flag = facts.Capabilities.Aliases.Contains(Core.Views.Capabilities.AnyPlace)
+                        ? "\n  Each of these commands needs --local." : "";
+                    throw new SwarmException(ErrorCode.CampaignConflict, repetition + flag);
                 }
 
                 List<string> waits = [];

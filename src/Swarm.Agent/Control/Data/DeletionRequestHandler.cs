@@ -142,7 +142,7 @@ internal sealed class DeletionRequestHandler(
             "the uploads cannot be looked up", log.Leases.ClaimantsOfAsync(upload, cancellationToken));
         return claimants.SetEquals([user.Name]) ? upload : throw new SwarmException(
             ErrorCode.NotAllowed,
-            $"content {upload.Short} is not an upload of {user} alone; ask an operator to remove it");
+            $"content {upload.Short} is not an upload of {user} alone; if it exists, an operator can remove it");
     }
 
     private async Task ConfirmRemovalAsync(Digest upload, CancellationToken cancellationToken)

@@ -15,7 +15,8 @@ internal static class RepeatedRuns
         CampaignLedger ledger, CampaignGraph graph, string owner, IEnumerable<ActivitySpec> steps)
     {
         // A program that begins can add any step later, and must be stopped before it has touched the instrument.
-        bool mayAddAny = graph.Settings.IsOpen && ledger.Find(graph.Id) is null;
+        bool isNew = ledger.Find(graph.Id) is null;
+        bool mayAddAny = graph.Settings.IsOpen && isNew;
         string[] names = [.. SingleStartsIn(steps)];
         if ((names.Length == 0 && !mayAddAny) || IsFired(graph))
         {
@@ -24,8 +25,19 @@ internal static class RepeatedRuns
 
         foreach (CampaignRecord other in ledger.Campaigns)
         {
-            if (other.IsFinal || other.Graph.Name != graph.Name || other.Owner.Name != owner || IsFired(other.Graph)
-                || OriginOf(ledger, other.Graph, owner) == OriginOf(ledger, graph, owner))
+            if (other.IsFinal || other.Owner.Name != owner || IsFired(other.Graph))
+            {
+                continue;
+            }
+
+            bool isResumed = OriginOf(ledger, other.Graph, owner) == OriginOf(ledger, graph, owner);
+            if (isResumed && isNew && FindRunning(other) is { } running)
+            {
+                return $"Campaign {other.Graph.Id} is still running '{Printable.Of(running, 60)}', which starts at "
+                    + "most once. Resume it when that step has ended, which 'swarm campaign show' tells.";
+            }
+
+            if (isResumed || other.Graph.Name != graph.Name)
             {
                 continue;
             }
@@ -45,6 +57,11 @@ internal static class RepeatedRuns
     private static IEnumerable<string> SingleStartsIn(IEnumerable<ActivitySpec> steps) =>
         steps.Where(step => step.Expansion is null ? step.StartsOnce : step.WithBodies().Any(one => one.StartsOnce))
             .Select(step => step.Name);
+
+    // A resume could neither reuse such a step nor wait for it, and --rerun would start it beside itself.
+    private static string? FindRunning(CampaignRecord campaign) => campaign.Starts.Used
+        .Where(index => campaign.Activities[index].State.IsOpen())
+        .Select(index => campaign.Graph.Activities[index].Name).FirstOrDefault();
 
     private static bool IsFired(CampaignGraph graph) => graph.Settings.Metadata.ContainsKey(TriggerInputs.NameKey);
 
