@@ -166,6 +166,7 @@ internal static class AgentHost
     private static AgentOptions Resolve(AgentOptions options)
     {
         IPAddress address = Validate(options);
+        RootRecord.Update(options.State, RootOf(options));
         string root = PrepareRoot(options);
         int port = options.Port == 0 ? AgentPorts.ChooseAndSave(options.State, address) : options.Port;
         AgentPorts.RequireFree(address, port);
