@@ -78,7 +78,7 @@ public sealed class LeftoverTests(SoloSwarm solo)
             var c = new Swarm.Sdk.Campaign("quiet");
             c.Step("fit").Bash($"printf $SWARM_ATTEMPT | tee {Out("fit")} > covariance; test $SWARM_ATTEMPT = 2")
                 .Retry(1);
-            c.Step("shoot").Bash($"printf half > {Out("frame")}").Writes(Out("missing")).AtMostOnce();
+            c.Step("shoot").Bash($"printf half | tee .frame.tmp > {Out("frame")}").Writes(Out("missing")).AtMostOnce();
             await c.DispatchAsync();
             """, "--id", "quiet");
 
@@ -91,6 +91,7 @@ public sealed class LeftoverTests(SoloSwarm solo)
                 ["fit.attempt-1/covariance"] = "1",
                 ["fit/covariance"] = "2",
                 ["shoot/frame"] = "half",
+                ["shoot/.frame.tmp"] = "half",
             },
             await FetchAsync(home, ["data", "get", "quiet", "quiet", "--leftovers"]));
     }

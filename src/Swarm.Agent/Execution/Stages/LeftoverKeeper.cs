@@ -87,16 +87,13 @@ internal static class LeftoverKeeper
 
         try
         {
-            (string Path, string Name)[] files = [.. Find(new(workspace, hasSucceeded: false), inputs, null)];
-            if (files.Length == 0)
+            bool areKept = spec.StartsOnce
+                ? IrreplaceableWork.Rescue(workspace.Root, attempt.Services.Staging.Leftovers)
+                : KeepAll(attempt, inputs);
+            if (!areKept)
             {
                 return outcome;
             }
-
-            // The workspace stays, for inspection or for the next attempt.
-            attempt.Services.Staging.Leftovers.Keep(
-                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false, isIrreplaceable: spec.StartsOnce);
-            IrreplaceableWork.Unmark(workspace.Root);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -113,6 +110,19 @@ internal static class LeftoverKeeper
             ActivityOutcome.Released released => released with { Message = released.Message + hint },
             _ => outcome,
         };
+    }
+
+    private static bool KeepAll(AttemptScope attempt, StagedInputs inputs)
+    {
+        (string Path, string Name)[] files = [.. Find(new(attempt.Workspace, hasSucceeded: false), inputs, null)];
+        if (files.Length > 0)
+        {
+            // The workspace stays, for inspection or for the next attempt.
+            attempt.Services.Staging.Leftovers.Keep(
+                attempt.Order.Activity, attempt.Order.Attempt, files, mayMove: false);
+        }
+
+        return files.Length > 0;
     }
 
     private static bool MayHaveLeftovers(AttemptScope attempt) => attempt.Workspace.IsCreated

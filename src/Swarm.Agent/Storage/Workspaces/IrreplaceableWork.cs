@@ -31,41 +31,54 @@ internal static class IrreplaceableWork
     /// <summary>Allows the deletion of a workspace whose files are safe.</summary>
     internal static void Unmark(string root) => FileCalls.TryDelete(Path.Combine(root, MarkName));
 
-    /// <summary>Keeps what the step has written in a marked workspace as leftovers.</summary>
-    /// <returns>Whether the workspace may be deleted. If not, the agent's next start tries again.</returns>
-    internal static bool TryRescue(string root, LeftoverStore leftovers)
+    /// <summary>Keeps what the step has written or changed in a marked workspace as leftovers.</summary>
+    /// <returns>Whether there was anything to keep.</returns>
+    /// <exception cref="IOException">A file cannot be kept. The mark stays.</exception>
+    internal static bool Rescue(string root, LeftoverStore leftovers)
     {
         string mark = Path.Combine(root, MarkName);
         if (!File.Exists(mark) || AgentFolders.AttemptOf(root) is not (ActivityId activity, Attempt attempt))
         {
-            return true;
+            return false;
         }
 
+        string[] lines = File.ReadAllText(mark).Split(Separator);
+        string workingDir = Path.Combine(root, lines[0]);
+        HashSet<string> inputs = [.. lines];
+        (string Path, string Name)[] files =
+        [
+            .. FilesIn(root).Where(path => !inputs.Contains(VersionOf(root, path)))
+                .Select(path => (path, Name: LeftoverFinder.NameOf(path, root, workingDir)))
+                .Where(file => RefPath.IsPlain(file.Name) && IsUsers(file.Name)),
+        ];
+        if (files.Length > 0)
+        {
+            leftovers.Keep(activity, attempt, files, mayMove: false, isIrreplaceable: true);
+        }
+
+        Unmark(root);
+        return files.Length > 0;
+    }
+
+    /// <summary>Calls <see cref="Rescue"/>, and tells whether the workspace may now be deleted.</summary>
+    internal static bool TryRescue(string root, LeftoverStore leftovers)
+    {
         try
         {
-            string[] lines = File.ReadAllText(mark).Split(Separator);
-            string workingDir = Path.Combine(root, lines[0]);
-            HashSet<string> inputs = [.. lines];
-            (string Path, string Name)[] files =
-            [
-                .. FilesIn(root).Where(path => !inputs.Contains(VersionOf(root, path)))
-                    .Select(path => (path, Name: LeftoverFinder.NameOf(path, root, workingDir)))
-                    .Where(file => RefPath.IsPlain(file.Name))
-                    .Where(file => !file.Name.Split('/').Any(name => Leftovers.IsIgnored(name))),
-            ];
-            if (files.Length > 0)
-            {
-                leftovers.Keep(activity, attempt, files, mayMove: false, isIrreplaceable: true);
-            }
-
-            Unmark(root);
+            Rescue(root, leftovers);
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
+            // The agent's next start tries again.
             return false;
         }
     }
+
+    // A hidden file may be a measurement under its temporary name. Hidden folders hold the caches of tools.
+    private static bool IsUsers(string name) => name.Split('/') is [.. var folders, var file]
+        && !folders.Any(folder => Leftovers.IsIgnored(folder)) && !file.StartsWith(".swarm", StringComparison.Ordinal)
+        && name != Path.GetFileName(Leftovers.DroppedList);
 
     // A program may have replaced one of these folders by a link, which is not followed.
     private static IEnumerable<string> FilesIn(string root) => Workspace.WorkFoldersOf(root)
