@@ -1,37 +1,17 @@
 using System.Text;
-using System.Text.Unicode;
 
 namespace Swarm.Model;
 
-/// <summary>Decodes text files as editors and spreadsheets save them.</summary>
+/// <summary>Reads text as strict UTF-8, or as its byte order mark says.</summary>
 public static class TextDecoding
 {
-    private const int Windows1252 = 1252;
+    private const string NotText = "is not text in UTF-8";
 
-    /// <summary>
-    /// Decodes UTF-8, UTF-16 or UTF-32 with a byte order mark, UTF-8 or UTF-16 without one, and Windows-1252 in each
-    /// line that is not UTF-8. The mark is removed.
-    /// </summary>
-    /// <exception cref="FormatException">The bytes are not text. The message continues "the file …".</exception>
-    public static string Decode(ReadOnlySpan<byte> bytes)
-    {
-        Encoding? encoding = bytes switch
-        {
-            [0x50, 0x4B, 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] =>
-                throw new FormatException("is a workbook or an archive, not text"),
-            [0x1F, 0x8B, ..] => throw new FormatException("is compressed with gzip"),
-            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
-            [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
-            [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
-            _ when Utf8.IsValid(bytes) => Encoding.UTF8,
-            _ => null,
-        };
-        bytes = bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes;
-        string text = (encoding?.GetString(bytes) ?? DecodeLines(bytes)).TrimStart('\uFEFF');
-        return text.Contains('\0') ? throw new FormatException("is binary, not text") : text;
-    }
+    // With its mark as the preamble, the reader does not switch to a lenient UTF-8 when it meets one.
+    private static readonly UTF8Encoding s_strict =
+        new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
-    /// <summary>Reads a stream to its end and decodes it. Line endings become line feeds.</summary>
+    /// <summary>Reads a stream to its end. Line endings become line feeds.</summary>
     /// <exception cref="FormatException">
     /// It is longer than <paramref name="maxBytes"/> or is not text. The message continues "the file …".
     /// </exception>
@@ -46,23 +26,34 @@ public static class TextDecoding
             bytes.Write(piece, 0, count);
         }
 
-        return isTooLong
-            ? throw new FormatException($"is larger than {maxBytes >> 20} MiB")
-            : Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)).Replace("\r\n", "\n").Replace('\r', '\n');
-    }
-
-    // A list that was joined from several files may have lines in both encodings.
-    private static string DecodeLines(ReadOnlySpan<byte> bytes)
-    {
-        Encoding legacy = CodePagesEncodingProvider.Instance.GetEncoding(Windows1252)!;
-        StringBuilder text = new(bytes.Length);
-        while (!bytes.IsEmpty)
+        if (isTooLong)
         {
-            ReadOnlySpan<byte> line = bytes.IndexOfAny("\r\n"u8) is >= 0 and var end ? bytes[..(end + 1)] : bytes;
-            text.Append((Utf8.IsValid(line) ? Encoding.UTF8 : legacy).GetString(line));
-            bytes = bytes[line.Length..];
+            throw new FormatException($"is larger than {maxBytes >> 20} MiB");
         }
 
-        return text.ToString();
+        // UTF-16 without a mark is valid UTF-8, in which every second character is NUL.
+        string text = Decode(bytes);
+        if (text.Contains('\0'))
+        {
+            throw new FormatException(NotText);
+        }
+
+        return text.Replace("\r\n", "\n").Replace('\r', '\n');
+    }
+
+    /// <summary>Decodes the whole content of a stream.</summary>
+    /// <exception cref="FormatException">It is not text. The message continues "the file …".</exception>
+    internal static string Decode(MemoryStream bytes)
+    {
+        bytes.Position = 0;
+        using StreamReader reader = new(bytes, s_strict, detectEncodingFromByteOrderMarks: true);
+        try
+        {
+            return reader.ReadToEnd();
+        }
+        catch (DecoderFallbackException invalid)
+        {
+            throw new FormatException(NotText, invalid);
+        }
     }
 }

@@ -68,7 +68,7 @@ public sealed partial class Campaign
 
     /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns, or Illumina's.</summary>
     /// <remarks>
-    /// The encoding is UTF-8, UTF-16 or Windows-1252, and the delimiter is taken from the header or from Excel's
+    /// It is UTF-8 or has a byte order mark, and the delimiter is taken from the header or from Excel's
     /// <c>sep=</c> line. Columns without a name, and a one-cell title above the header, are skipped. A line that starts
     /// with '#' is a comment if a blank or a second '#' follows, or if it has too few cells, so <c>#SampleID</c> can be
     /// a header. Put the first value of a sample in double quotes if it starts with "# ". A row that looks like units

@@ -82,7 +82,7 @@ internal static class WorkflowFileImporter
         catch (FormatException unusable)
         {
             throw new FormatException(
-                $"'{file.Name}' {unusable.Message}. Name a WfFormat instance in plain JSON.", unusable);
+                $"'{file.Name}' {unusable.Message}. Name a WfFormat instance, saved as UTF-8.", unusable);
         }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class YamlSettings(string file)
         catch (FormatException unusable)
         {
             throw new HostConfigurationException(
-                $"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
+                $"The configuration '{file}' {unusable.Message}. Name a YAML file, saved as UTF-8.", unusable);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -48,7 +48,8 @@ internal sealed class SourceFile(string fullPath, string root, Diagnostics diagn
         }
         catch (FormatException unusable)
         {
-            diagnostics.Error(At(0), $"the file {unusable.Message}", $"name a text file of up to {Limit >> 20} MiB");
+            diagnostics.Error(
+                At(0), $"the file {unusable.Message}", $"name a text file of up to {Limit >> 20} MiB, saved as UTF-8");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

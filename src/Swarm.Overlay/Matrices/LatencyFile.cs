@@ -79,7 +79,8 @@ internal sealed class LatencyFile
         }
         catch (FormatException unusable)
         {
-            throw new FormatException($"The latency matrix '{file}' {unusable.Message}. Save it as CSV.", unusable);
+            throw new FormatException(
+                $"The latency matrix '{file}' {unusable.Message}. Save it as CSV in UTF-8.", unusable);
         }
     }
 

@@ -44,7 +44,9 @@ internal sealed partial class SheetReader(string name)
         }
         catch (FormatException unusable)
         {
-            throw Refusal(unusable.Message, $"Save it as CSV or TSV, in parts of at most {MaxBytes >> 20} MiB");
+            throw Refusal(
+                unusable.Message,
+                $"Save it as UTF-8, which Excel calls 'CSV UTF-8', in parts of at most {MaxBytes >> 20} MiB");
         }
     }
 

@@ -90,9 +90,18 @@ internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Ou
     {
         using MemoryStream content = new();
         await FetchAsync(await FindOneAsync().ConfigureAwait(false), content).ConfigureAwait(false);
-        content.Position = 0;
-        using StreamReader text = new(content);
-        return await text.ReadToEndAsync().ConfigureAwait(false);
+        try
+        {
+            return TextDecoding.Decode(content);
+        }
+        catch (FormatException unusable)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of($"{output.Reference}")}' {unusable.Message}. Let the step write UTF-8, or get the "
+                + "file's bytes with DownloadAsync().",
+                unusable);
+        }
     }
 
     internal async Task<FileInfo> DownloadAsync()

@@ -32,16 +32,10 @@ public sealed class AgentYamlTests : IDisposable
     public void Paths_variables_and_anchors_are_expanded(string yaml, string key, string expected) =>
         Assert.Equal(expected, Read(yaml).Get(key));
 
-    [Theory]
-    [InlineData(1252)]
-    [InlineData(1200)]
-    public void Other_encodings_are_read(int codePage)
-    {
-        Encoding encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode;
-
-        Assert.Equal("/data/Müller",
-            Read([.. encoding.GetPreamble(), .. encoding.GetBytes("state: /data/Müller")]).Get("State"));
-    }
+    [Fact]
+    public void A_byte_order_mark_names_the_encoding() => Assert.Equal(
+        "/data/Müller",
+        Read([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("state: /data/Müller")]).Get("State"));
 
     [Theory]
     [InlineData("name: a\nstate: $UNSET/x", ":2: in 'state', the variable UNSET is not set")]

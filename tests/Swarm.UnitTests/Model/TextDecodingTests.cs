@@ -3,10 +3,22 @@ using Xunit;
 
 namespace Swarm.UnitTests.Model;
 
-/// <summary>Text that was joined from files in different encodings.</summary>
+/// <summary>No encoding is guessed.</summary>
 public sealed class TextDecodingTests
 {
-    [Fact]
-    public void A_line_in_Windows_1252_leaves_the_lines_in_UTF_8_intact() =>
-        Assert.Equal("café\né\r\nµm", TextDecoding.Decode([.. "café\n"u8, 0xE9, .. "\r\nµm"u8]));
+    [Theory]
+    [InlineData("C581C3B364C5BA")]
+    [InlineData("EFBBBFC581C3B364C5BA")]
+    [InlineData("FFFE4101F30064007A01")]
+    [InlineData("FEFF014100F30064017A")]
+    public void UTF_8_and_what_a_mark_announces_are_read(string hex) => Assert.Equal("Łódź", Read(hex));
+
+    [Theory]
+    [InlineData("A3F3649F")]
+    [InlineData("EFBBBFA3F3649F")]
+    [InlineData("61006200")]
+    public void A_code_page_and_UTF_16_without_a_mark_are_refused(string hex) =>
+        Assert.Equal("is not text in UTF-8", Assert.Throws<FormatException>(() => Read(hex)).Message);
+
+    private static string Read(string hex) => TextDecoding.Read(new MemoryStream(Convert.FromHexString(hex)), 100);
 }

@@ -139,17 +139,22 @@ public sealed class SampleSheetTests : IDisposable
         Assert.Contains(expected, Assert.Single(SheetChecks.WarningsFor(Read(text))), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(65001, true)]
-    [InlineData(1200, true)]
-    [InlineData(1200, false)]
-    [InlineData(1201, true)]
-    [InlineData(1252, false)]
-    public void Encodings_read_like_the_clean_file(int codePage, bool hasMark)
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void A_file_with_a_byte_order_mark_reads_like_the_clean_one(string name)
     {
-        Encoding encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage);
+        Encoding encoding = Encoding.GetEncoding(name);
 
-        AssertClean(Read([.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(Clean)]));
+        AssertClean(Read([.. encoding.Preamble, .. encoding.GetBytes(Clean)]));
     }
+
+    [Fact]
+    public void A_file_in_a_code_page_is_refused() => Assert.Contains(
+        "is not text in UTF-8. Save it as UTF-8",
+        Assert.Throws<SwarmException>(() => Read(Encoding.Latin1.GetBytes("site
+Köln
+"))).Message);
 
     [Fact]
     public void Cells_stay_text()
@@ -180,7 +185,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,b,\n1,2,3,\n", "4 value(s) in line 2")]
     [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
     [InlineData("a,b\n5\" disk,\"x\n2,y\n", "double quote in line 2")]
-    [InlineData("PK\u0003\u0004rest", "is a workbook or an archive, not text. Save it as CSV")]
+    [InlineData("PK\u0003\u0004\u0014\0", "is not text in UTF-8. Save it as UTF-8, which Excel calls 'CSV UTF-8'")]
     public void A_malformed_sheet_is_refused(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<SwarmException>(() => Read(text)).Message, StringComparison.Ordinal);
 
