@@ -107,7 +107,7 @@ PATH=$PWD/artifacts/tools/nats-2.15:$PATH
 
 # 2. Build, if a source is newer than the last successful build
 
-sources=(src compat packaging proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
+sources=(src packaging proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
 if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] \
     || [ -n "$(find "${sources[@]}" ! -name '*.md' -newer "$built/stamp" -print -quit)" ]; then
   step "Building (once); this takes a few minutes"

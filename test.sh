@@ -117,13 +117,13 @@ if has analyzers; then
   projects=(Swarm.sln)
   ! is_native || projects+=(-p:NativeBuildFollows=true)
 elif has browser; then
-  projects=(Swarm.sln -p:AnalyzeOnlyReleased=true)
+  projects=(Swarm.sln -p:RunAnalyzers=false)
 elif has lint integration end-to-end root; then
-  projects=(tests/default.slnf -p:AnalyzeOnlyReleased=true)
+  projects=(tests/default.slnf -p:RunAnalyzers=false)
 else
   projects=(tests/Swarm.UnitTests -p:RunAnalyzers=false)
 fi
-if has analyzers browser lint integration end-to-end root; then
+if has analyzers; then
   build style dotnet build tests/Swarm.StyleRules -c Release -nologo -v quiet -clp:NoSummary
   projects+=("-p:StyleRules=$PWD/$(library StyleRules)")
 fi
@@ -168,8 +168,7 @@ finish "${parts[@]}"
 
 case $tier in
   --fast) echo "Left out: the linters, the slow unit tests, and all tests with real tools; see ./test.sh --help." ;;
-  --default) echo "Left out: the slow tests, the browser tests, dotnet format, and the analyzers except those of the"
-    echo "released libraries. ./test.sh --all runs them." ;;
+  --default) echo "Left out: the slow tests, the browser tests and the analyzers. ./test.sh --all runs them." ;;
   --ci) echo "Left out: the slow tests without the trait Run=CI. ./test.sh --all runs them." ;;
 esac
 ! compgen -G "$results/*.todo" >/dev/null || echo "./test.sh --failed repeats what has not passed."

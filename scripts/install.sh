@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 # package -> what proves that it is there: a program, a file, or a module of Debian's python3
 declare -A PROOF=(
   [nats-server]=nats-server [rsync]=rsync [openssh-client]=ssh [openssh-server]=sshd [e2fsprogs]=chattr [xfsprogs]=mkfs.xfs
-  [python3-grpcio]=py:grpc [python3-grpc-tools]=py:grpc_tools [strace]=strace [iptables]=iptables [iproute2]=ip [gcc]=gcc
+  [strace]=strace [iptables]=iptables [iproute2]=ip [gcc]=gcc
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
   [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
@@ -39,7 +39,7 @@ LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 # What ./test.sh needs without a flag, and what all tests need.
 DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
 DEFAULT="$DEFAULT nats-server shellcheck prometheus tmux"
-TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
+TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time git debootstrap"
 TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
 TEST="$TEST openssl globus-gridftp-server-progs gfal2-util-scripts gfal2-plugin-file gfal2-plugin-gridftp"
 FAULTS="$RUN strace iptables iproute2 faketime socat"

@@ -9,8 +9,7 @@ PATH=$PATH:$PWD/artifacts/tools/conda-forge/bin
 # Scripts from before these checks are exempt.
 exempt='^\./(bench\.sh|demo\.sh|scripts/(install\.sh|pack-sdk\.sh|sum-trx\.sh|workflows\.py)|tests/kernel\.sh'
 exempt+='|campaigns/image-sequence/(animate|frame)\.sh|campaigns/variant-calling/(by-hand|index|split)\.sh'
-exempt+='|test\.sh|src/Swarm\.Plugins/Python/driver\.py'
-exempt+='|tests/Swarm\.IntegrationTests/Grpc/py/(client|server|echo_wire)\.py)$'
+exempt+='|test\.sh|src/Swarm\.Plugins/Python/driver\.py)$'
 scripts() { find . \( -name artifacts -o -name '.?*' -o -name node_modules \) -prune -o -name "$1" -print | grep -Ev "$exempt"; }
 
 status=0

@@ -46,6 +46,9 @@ newest() { swarm campaign list -o json | python3 -c 'import json, sys; c = json.
 has_fired() { local now; now=$(newest); [[ $now != "$last" && $now == *Completed ]] && last=$now; }
 set_clock() { python3 -c 'import struct, sys; sys.stdout.buffer.write(struct.pack("q", int(sys.argv[1]) * 86400))' $day 1<>./shift; }
 
+# The old release has only the second name.
+snapshot() { swarm pool snapshot 2>/dev/null || swarm pool checkpoint; }
+
 # Nine days at a time, because a certificate is renewed in its last ten.
 live_until() {
   while [ $day -lt "$1" ]; do
@@ -53,7 +56,7 @@ live_until() {
     set_clock
     for name in "${running[@]}"; do eventually has_renewed "$name"; done
     # Agents learn the broker's time from the next entry.
-    eventually swarm pool checkpoint
+    eventually snapshot
     eventually has_fired
   done
   eventually swarm status

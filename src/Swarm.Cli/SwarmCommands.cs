@@ -101,7 +101,7 @@ internal static class SwarmCommands
                 "pool", "Replicate, inspect, back up and restore the swarm's log",
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),
-                Pool.BackupCommand.CreateRestore(binder), Pool.CheckpointCommand.Create(binder),
+                Pool.BackupCommand.CreateRestore(binder), Pool.SnapshotCommand.Create(binder),
                 Pool.RecoverCommand.Create(binder), Pool.LostCommand.Create(binder)),
             Group(
                 "policy", "Show and set the scheduling policy",

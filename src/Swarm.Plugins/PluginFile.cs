@@ -65,10 +65,12 @@ public static class PluginFile
         int contract = ours.Version!.Major;
         int wanted = assembly.GetReferencedAssemblies()
             .FirstOrDefault(one => one.Name == ours.Name)?.Version?.Major ?? contract;
-        if (wanted > contract)
+        if (wanted != contract)
         {
             throw Refused(
-                file, $"it was built for plugin contract {wanted}, and this agent has {contract}; update the agent");
+                file,
+                $"it was built for plugin contract {wanted}, and this agent has {contract}; "
+                + (wanted > contract ? "update the agent" : "build it again with this release's Swarm.Plugins"));
         }
 
         List<T> made =

@@ -223,8 +223,8 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
         string id = (await DispatchAsync("ann", "echo mine")).AssertSuccess().Output.Trim();
         (await AsAsync("ann", "campaign", "watch", id, "--agent", "a")).AssertSuccess();
-        (await AsAsync("ann", "pool", "checkpoint", "--agent", a.Endpoint)).AssertRefused(NotAllowed, "operator");
-        (await AsAsync("olga", "pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        (await AsAsync("ann", "pool", "snapshot", "--agent", a.Endpoint)).AssertRefused(NotAllowed, "operator");
+        (await AsAsync("olga", "pool", "snapshot", "--agent", "a")).AssertSuccess();
         await a.KillAsync();
         await a.StartAsync();
         await _swarm.WaitForViewAsync("a", "a");

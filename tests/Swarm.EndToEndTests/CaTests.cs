@@ -377,8 +377,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     {
         TestAgent a = await FoundAsync("--set", "pool.retention=00:00:00");
         string id = await RunsOnAsync("a");
-        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
-        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        (await Home.RunAsync("pool", "snapshot", "--agent", "a")).AssertSuccess();
+        (await Home.RunAsync("pool", "snapshot", "--agent", "a")).AssertSuccess();
         await a.WaitForLogAsync("trimmed the log");
         await Until.HoldsAsync(
             async () => (await Home.RunAsync("pool", "backup", Backup, "--agent", "a")).ExitCode == 0,

@@ -50,7 +50,7 @@ public sealed class ErasureTests(TestPrograms programs, ITestOutputHelper output
         string[] kinds =
             ["bundled", "upload", "stdout", "stderr", "output", "name", "half", "state", "error", "element", "value"];
         await Assert.AllAsync(kinds, async kind => Assert.NotEmpty(await FindAsync(Marker + kind, swarm)));
-        await swarm.JsonAsync("pool", "checkpoint");
+        await swarm.JsonAsync("pool", "snapshot");
 
         await swarm.JsonAsync("campaign", "delete", "study");
         await swarm.JsonAsync("data", "gc");

@@ -15,6 +15,7 @@ namespace Swarm.EndToEndTests.Colleagues;
 /// the word is in anything that the route gave them. docs/reference/authorisation.md has the rules.
 /// </summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class DataRouteTests
 {
     private const string All = "ann bob operator";

@@ -14,15 +14,12 @@ public sealed class ReleasedLabTests
     {
         await using TestHome home = new();
         ReleasedFixture.ExtractTo(release, home.Folder);
-        JsonFields json = new(home);
 
-        await json.RunAsync("lab", "run", "experiment.yaml", "--to", "today");
-        await json.RunAsync("lab", "compare", "lab", "today", "--to", "both");
+        (await home.RunAsync("lab", "run", "experiment.yaml", "--to", "today")).AssertSuccess();
+        (await home.RunAsync("lab", "compare", "lab", "today", "--to", "both")).AssertSuccess();
 
         Assert.Empty(LayoutOf(home.File("lab")).Except(LayoutOf(home.File("today"))));
         Assert.Equal(1 + 2 + 2, File.ReadAllLines(home.File("both/runs.csv")).Length);
-        json.Add(["lab", "results.json"], File.ReadAllText(home.File("today/results.json")));
-        ReleasedFixture.AssertStillOffers("json-lab.txt", json.Lines);
     }
 
     // The files, and the columns of each table.

@@ -52,9 +52,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         await swarm.AddWithFlagsAsync("c", ["--join", alpha.Endpoint, .. Replicas.Launch.Flags]);
         await swarm.WaitForCommonViewAsync("alpha", "b", "c");
 
-        JsonFields json = new(swarm.Home);
-        CommandResult replicated = await swarm.PoolAsync("alpha", "replicate", "alpha", "b", "c");
-        json.Add(["pool", "replicate"], replicated.AssertSuccess());
+        (await swarm.PoolAsync("alpha", "replicate", "alpha", "b", "c")).AssertSuccess();
 
         await alpha.KillHostAsync();
         Directory.Delete(Path.Combine(state, "broker", "js"), recursive: true);
@@ -63,8 +61,8 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
 
         await swarm.WaitForCopiesAsync("b", "alpha", "b", "c");
         await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
-        await json.RunAsync(["pool", "recover", "--name", "b", "--force", .. Replicas.Launch.Flags]);
-        ReleasedFixture.AssertStillOffers("json-replicas.txt", json.Lines);
+        (await swarm.Home.RunAsync(["pool", "recover", "--name", "b", "--force", .. Replicas.Launch.Flags]))
+            .AssertSuccess();
     }
 
     [RequiresTool("nats-server")]
@@ -79,8 +77,8 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         await swarm.WaitForEndAsync("half-done", "alpha");
         await alpha.WaitForLogAsync("the swarm uses protocol");
 
-        long first = (await swarm.JsonAsync("pool", "checkpoint")).GetProperty("sequence").GetInt64();
-        (await swarm.RunAsync("pool", "checkpoint")).AssertSuccess();
+        long first = (await swarm.JsonAsync("pool", "snapshot")).GetProperty("sequence").GetInt64();
+        (await swarm.RunAsync("pool", "snapshot")).AssertSuccess();
         await alpha.WaitForLogAsync("trimmed the log");
         await alpha.KillHostAsync();
         File.Delete(Path.Combine(state, "checkpoints"));

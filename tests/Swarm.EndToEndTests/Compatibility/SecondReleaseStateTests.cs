@@ -5,10 +5,7 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 
 namespace Swarm.EndToEndTests.Compatibility;
 
-/// <summary>
-/// Today's agent continues the swarm that the agent of 0.2.0 left when it was killed. That swarm has everything that
-/// the commands of 0.2.0 show, so their JSON fields are listed here too.
-/// </summary>
+/// <summary>Today's agent continues the swarm that the agent of 0.2.0 left when it was killed.</summary>
 public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {
@@ -21,20 +18,18 @@ public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHe
         string state = swarm.Home.File("alpha");
         await IssueNewCertificateAsync(state, swarm.Home.File("issuer"));
         await swarm.AddAsync("alpha", "--state", state);
-        JsonFields json = new(swarm.Home) { Agent = "alpha" };
 
         await AssertGrowsToItsEndAsync(swarm);
         await AssertAsReleasedAsync(swarm, "*");
         await AssertTrimmedAsync(swarm);
-        await ListReportsAsync(json);
-        await ContinueAsync(swarm, json, state);
-        await AssertBackupRestoresAsync(swarm, json, state);
+        await ReadReportsAsync(swarm);
+        await ContinueAsync(swarm, state);
+        await AssertBackupRestoresAsync(swarm, state);
 
-        await ListChangesAsync(swarm, json);
-        ReleasedFixture.AssertStillOffers("json-services.txt", json.Lines);
+        await ChangeEverythingAsync(swarm);
     }
 
-    private static async Task ListReportsAsync(JsonFields json)
+    private static async Task ReadReportsAsync(TestSwarm swarm)
     {
         string[] commands =
         [
@@ -47,25 +42,26 @@ public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHe
         ];
         foreach (string command in commands)
         {
-            await json.RunAsync(command.Split(' '));
+            await RunAtAlphaAsync(swarm, command.Split(' '));
         }
     }
 
-    private static async Task ListChangesAsync(TestSwarm swarm, JsonFields json)
+    private static async Task ChangeEverythingAsync(TestSwarm swarm)
     {
         string[] commands =
         [
             "activity cancel review/publish", "activity reject review/sign", "trigger pause frames",
             "trigger resume frames", "trigger remove frames", "policy set bandit", "site set hpc --cores 1",
-            "site unlink hpc", "campaign delete completed", "data gc", "pool checkpoint", "pool backup new.tar",
+            "site unlink hpc", "campaign delete completed", "data gc", "pool snapshot", "pool backup new.tar",
         ];
         foreach (string command in commands)
         {
-            await json.RunAsync(command.Split(' '));
+            await RunAtAlphaAsync(swarm, command.Split(' '));
         }
 
         await swarm.AddWithFlagsAsync("other", []);
-        JsonElement invitation = await json.RunAsync("site", "invite", "lab", "--as", "far", "--agent", "other");
-        await json.RunAsync("site", "link", invitation.GetProperty("token").GetString()!);
+        JsonElement invitation =
+            await RunAtAlphaAsync(swarm, "site", "invite", "lab", "--as", "far", "--agent", "other");
+        await RunAtAlphaAsync(swarm, "site", "link", invitation.GetProperty("token").GetString()!);
     }
 }

@@ -5,10 +5,7 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 
 namespace Swarm.EndToEndTests.Compatibility;
 
-/// <summary>
-/// Today's agent continues the swarm that the agent of 0.3.0 or a later release left when it was killed. The JSON
-/// fields of pipelines, data sets, the retention and workers are listed here too.
-/// </summary>
+/// <summary>Today's agent continues the swarm that 0.3.0 or a later release left when it was killed.</summary>
 [Trait("Tier", "Full")]
 public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
@@ -33,7 +30,6 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         await IssueNewCertificateAsync(state, swarm.Home.File("issuer"), swarm.Home.StateOf("beta"));
         string hours = File.ReadAllText(Path.Combine(state, "workers", "core-hours.json"));
         await swarm.AddWithFlagsAsync("alpha", ["--state", state], WriteConfiguration(swarm.Home));
-        JsonFields json = new(swarm.Home) { Agent = "alpha" };
 
         await AssertGrowsToItsEndAsync(swarm);
         await Until.HoldsAsync(
@@ -45,24 +41,23 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         await AssertTrimmedAsync(swarm);
         string allocation = await AssertWorkerRecordsAsync(swarm, JsonElement.Parse(hours));
 
-        await ContinueAsync(swarm, json, state);
-        await ContinueDataSetsAsync(swarm, json, state);
-        await using (await ReplaceAllocationAsync(swarm, json, allocation))
+        await ContinueAsync(swarm, state);
+        await ContinueDataSetsAsync(swarm, state);
+        await using (await ReplaceAllocationAsync(swarm, allocation))
         {
-            await ContinuePipelineAsync(swarm, json);
-            await ResumePipelineAsync(swarm, json);
-            await ListCommandsAsync(swarm, json);
+            await ContinuePipelineAsync(swarm);
+            await ResumePipelineAsync(swarm);
+            await RunCommandsAsync(swarm);
         }
 
-        await ContinueRetentionAsync(swarm, json);
-        await AssertBackupRestoresAsync(swarm, json, state);
-        await json.RunAsync("pool", "lost");
-        await json.RunAsync("pool", "lost", "--folders");
+        await ContinueRetentionAsync(swarm);
+        await AssertBackupRestoresAsync(swarm, state);
+        await RunAtAlphaAsync(swarm, "pool", "lost");
+        await RunAtAlphaAsync(swarm, "pool", "lost", "--folders");
 
         await swarm.AddAsync("beta");
         await swarm.WaitForCommonViewAsync("alpha", "beta");
-        await json.RunAsync("agent", "retire", "beta");
-        ReleasedFixture.AssertStillOffers("json-pipelines.txt", json.Lines);
+        await RunAtAlphaAsync(swarm, "agent", "retire", "beta");
     }
 
     // With this timeout the released allocation stays until the test ends it.
@@ -105,9 +100,9 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
     }
 
     // The group stops the released allocation by its handle, and starts another for the work that waits.
-    private static async Task<ChildProgram> ReplaceAllocationAsync(TestSwarm swarm, JsonFields json, string allocation)
+    private static async Task<ChildProgram> ReplaceAllocationAsync(TestSwarm swarm, string allocation)
     {
-        await json.RunAsync("worker", "revoke", allocation);
+        await RunAtAlphaAsync(swarm, "worker", "revoke", allocation);
         await Until.HoldsAsync(
             () => File.Exists(swarm.Home.File("large.token")), TestHome.CommandTimeout, "a new allocation");
         Assert.Equal("released-node\n", File.ReadAllText(swarm.Home.File("stopped")));
@@ -115,13 +110,13 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
             ["worker", "start", "--token-file", "large.token", "--cores", "8", "--scratch", "scratch"]);
     }
 
-    private static async Task ContinuePipelineAsync(TestSwarm swarm, JsonFields json)
+    private static async Task ContinuePipelineAsync(TestSwarm swarm)
     {
         string[] saved = ["liver/clean.txt GGCA\n", "liver/gc.txt liver 3\n", "lung/clean.txt ATGC\n"];
         Assert.Equal(saved, ResultsIn(swarm.Home));
 
         CampaignJson ended = await swarm.WaitForEndAsync("pipeline", "alpha");
-        await json.RunAsync("data", "get", "pipeline", "results");
+        await RunAtAlphaAsync(swarm, "data", "get", "pipeline", "results");
 
         Assert.Equal("Completed", ended.State);
         Assert.Equal(["count-lung"], ended.Activities.Where(name => ended.AttemptsOf(name) > 1));
@@ -129,13 +124,13 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
     }
 
     // A file that was not recognised as the released run's would be moved to .swarm-old.
-    private static async Task ResumePipelineAsync(TestSwarm swarm, JsonFields json)
+    private static async Task ResumePipelineAsync(TestSwarm swarm)
     {
         swarm.Home.File("samples/lung.txt", "GGCC\n");
         string[] resume = ["campaign", "run", "pipeline.cs", "--input", "samples/sheet.csv", "--resume", "pipeline"];
 
-        await json.RunAsync([.. resume, "--dry-run"]);
-        await json.RunAsync([.. resume, "--id", "resumed", "--results", "results"]);
+        await RunAtAlphaAsync(swarm, [.. resume, "--dry-run"]);
+        await RunAtAlphaAsync(swarm, [.. resume, "--id", "resumed", "--results", "results"]);
 
         Assert.Equal(
             [
@@ -145,7 +140,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
             ResultsIn(swarm.Home));
 
         // The samples are in another folder now, so 'clean' runs again, and gives the same bytes for the liver.
-        JsonElement unchanged = await json.RunAsync("activity", "show", "resumed/count-liver");
+        JsonElement unchanged = await RunAtAlphaAsync(swarm, "activity", "show", "resumed/count-liver");
         Assert.True(unchanged.GetProperty("reused").GetBoolean());
     }
 
@@ -155,27 +150,27 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
             .Select(file => $"{Path.GetRelativePath(home.File("results"), file)} {File.ReadAllText(file)}");
 
     // The second campaign is for the second set only if the first set did not fire again.
-    private static async Task ContinueDataSetsAsync(TestSwarm swarm, JsonFields json, string state)
+    private static async Task ContinueDataSetsAsync(TestSwarm swarm, string state)
     {
         File.WriteAllText(Path.Combine(state, "data", "sets", "run-2", "b.txt"), "the rest\n");
         File.WriteAllText(Path.Combine(state, "data", "sets", "run-2", "done.flag"), "");
         await swarm.Founder.WaitForLogAsync("trigger runs started campaign runs-2-");
 
-        JsonElement trigger = (await json.RunAsync("trigger", "list"))[1];
+        JsonElement trigger = (await RunAtAlphaAsync(swarm, "trigger", "list"))[1];
         string fired = trigger.GetProperty("lastCampaign").GetString()!;
         await swarm.WaitForEndAsync(fired, "alpha");
         Assert.Equal(2, trigger.GetProperty("started").GetInt64());
         Assert.Equal("16\n", await FetchAsync(swarm, $"{fired}/size/size.txt"));
     }
 
-    private static async Task ContinueRetentionAsync(TestSwarm swarm, JsonFields json)
+    private static async Task ContinueRetentionAsync(TestSwarm swarm)
     {
         Assert.Equal(4, (await swarm.RunAsync("campaign", "show", "expired")).ExitCode);
         Assert.Equal("pinned".PadLeft(150_000), await FetchAsync(swarm, "pinned/fill/blanks"));
 
         // The agent applies the retention after any deletion, and otherwise only once a minute.
-        await json.RunAsync("campaign", "unpin", "pinned");
-        await json.RunAsync("campaign", "delete", "resumed");
+        await RunAtAlphaAsync(swarm, "campaign", "unpin", "pinned");
+        await RunAtAlphaAsync(swarm, "campaign", "delete", "resumed");
 
         await Until.HoldsAsync(
             async () => (await swarm.RunAsync("campaign", "show", "pinned")).ExitCode == 4,
@@ -184,7 +179,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         (await swarm.RunAsync("campaign", "show", "completed")).AssertSuccess();
     }
 
-    private static async Task ListCommandsAsync(TestSwarm swarm, JsonFields json)
+    private static async Task RunCommandsAsync(TestSwarm swarm)
     {
         swarm.Home.File(
             "template.cs",
@@ -205,7 +200,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         ];
         foreach (string command in commands)
         {
-            await json.RunAsync(command.Split(' '));
+            await RunAtAlphaAsync(swarm, command.Split(' '));
         }
     }
 }

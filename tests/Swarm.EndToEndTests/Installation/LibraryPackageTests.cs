@@ -37,18 +37,18 @@ public sealed class LibraryPackageTests(SourceBuild build, Packages packed) : IC
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
     [Fact]
-    public void The_script_packs_the_sdk_with_the_assemblies_of_its_first_release()
+    public void The_script_packs_the_sdk_with_the_assemblies_that_it_needs()
     {
         using ZipArchive package = ZipFile.OpenRead(packed.SdkPackage);
 
         Assert.Equal(
-            ["Swarm.Grpc.dll", "Swarm.Model.dll", "Swarm.Protocol.dll", "Swarm.Sdk.dll"],
+            ["Swarm.Model.dll", "Swarm.Protocol.dll", "Swarm.Sdk.dll"],
             package.Entries.Select(entry => entry.Name).Where(name => name.EndsWith(".dll", StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal));
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_packaged_plugin_runs_for_a_campaign_that_uses_both_packages_and_the_old_grpc_client()
+    public async Task A_packaged_plugin_runs_for_a_campaign_that_uses_both_packages()
     {
         await using TestHome user = new();
         user.File("nuget.config", $"""
@@ -86,15 +86,10 @@ public sealed class LibraryPackageTests(SourceBuild build, Packages packed) : IC
             #:package Swarm.Sdk@{{packed.Version}}
             #:package Swarm.Plugins@{{packed.Version}}
             #:property PublishAot=false
-            using Swarm.Grpc;
-            using Swarm.Protocol;
-            using Swarm.Protocol.V1;
             using Swarm.Sdk;
 
-            using GrpcChannel channel = GrpcChannel.ForAddress(AgentLocator.Default.Locate(null)[0].Uri);
-            var method = GrpcMethod<AgentStatusRequest, AgentStatusReply>.From(
-                ControlReflection.Descriptor.Services[0], "AgentStatus", WireParser.RequireShape);
-            AgentStatusReply status = await channel.UnaryAsync(method, new(), new GrpcCallOptions(), default);
+            using SwarmClient client = SwarmClient.Connect();
+            Swarm.Sdk.Views.AgentStatus status = await client.StatusAsync();
             Swarm.Model.ErrorCode shared = new Swarm.Plugins.PluginOutcome(Swarm.Model.ErrorCode.Canceled, "").Code;
 
             var campaign = new Swarm.Sdk.Campaign("outside");

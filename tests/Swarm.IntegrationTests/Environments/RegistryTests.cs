@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Grpc;
 using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;

@@ -9,7 +9,6 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Grpc;
 using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Xunit;

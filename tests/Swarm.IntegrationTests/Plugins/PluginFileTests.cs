@@ -125,10 +125,11 @@ public sealed class PluginFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public void An_assembly_for_a_later_contract_is_refused_and_one_for_an_earlier_works()
+    public void An_assembly_for_another_contract_is_refused()
     {
         Assert.Equal(new Version(2, 0, 0, 0), typeof(IActivityPlugin).Assembly.GetName().Version);
-        Assert.Equal("greet", Assert.Single(PluginFile.Load(BuiltFor(contract: 1))).Name);
+        Assert.Contains(
+            "build it again", Assert.Throws<SwarmException>(() => PluginFile.Load(BuiltFor(contract: 1))).Message);
         string later = BuiltFor(contract: 3);
         Assert.Equal(
             $"the plugin '{later}' cannot be used: it was built for plugin contract 3, and this agent has 2; "

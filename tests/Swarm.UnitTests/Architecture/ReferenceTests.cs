@@ -16,8 +16,7 @@ public sealed class ReferenceTests
     public static TheoryData<string> Projects => [.. Files.Keys];
 
     private static Dictionary<string, SourceFile> Files { get; } = SourceTree.Repository.Files
-        .Where(file => (file.IsUnder("src") || file.IsUnder("compat"))
-            && file.Path.EndsWith(".csproj", StringComparison.Ordinal))
+        .Where(file => file.IsUnder("src") && file.Path.EndsWith(".csproj", StringComparison.Ordinal))
         .ToDictionary(file => file.Name["Swarm.".Length..]);
 
     [Theory]
@@ -50,12 +49,6 @@ public sealed class ReferenceTests
             Files, file => Regex.IsMatch(file.Value.Text, @"<Using\s+Include=""(NATS\.|Swarm\.Protocol)"));
 
     [Fact]
-    public void The_product_does_not_reference_the_obsolete_layers() =>
-        Assert.DoesNotContain(
-            Files.Values,
-            file => file.IsUnder("src") && Read(file.Text).References.Any(name => name is "Nats" or "Grpc"));
-
-    [Fact]
     public void Project_references_have_no_cycle()
     {
         HashSet<string> done = [];
@@ -76,7 +69,7 @@ public sealed class ReferenceTests
 
         Assert.All(
             SourceTree.Repository.Files.Where(file => file.Path.EndsWith(".csproj", StringComparison.Ordinal)
-                && (file.IsUnder("src") || file.IsUnder("compat") || file.IsUnder("tests"))),
+                && (file.IsUnder("src") || file.IsUnder("tests"))),
             file => Assert.Contains(file.Path.Replace('/', '\\'), solution));
     }
 
@@ -87,7 +80,7 @@ public sealed class ReferenceTests
             $"""
             <Project>
               <ItemGroup>
-                <ProjectReference Include="../Swarm.Nats/Swarm.Nats.csproj" />
+                <ProjectReference Include="../Swarm.Sdk/Swarm.Sdk.csproj" />
                 <ProjectReference Include="..\Swarm.Model\Swarm.Model.csproj" />
                 <PackageReference Include="Polly.Core" />
                 <FrameworkReference Include="{AspNet}" />
@@ -95,7 +88,7 @@ public sealed class ReferenceTests
             </Project>
             """);
 
-        Assert.Equal(["Model", "Nats"], project.References);
+        Assert.Equal(["Model", "Sdk"], project.References);
         Assert.Equal(["ASP.NET", "Polly.Core"], project.Packages);
         AllowedProject row = Table("| Project | References | Packages |\n|-|-|-|\n| **A** | B, `C` | none |")["A"];
         Assert.Equal(["B", "C"], row.References);

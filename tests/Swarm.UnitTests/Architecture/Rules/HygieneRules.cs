@@ -76,7 +76,7 @@ internal static class HygieneRules
         return names.SequenceEqual(sorted) ? [] : [$"{file.Path}: run dotnet format"];
     }
 
-    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "compat", "tests", "campaigns");
+    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "tests", "campaigns");
 
     private static IEnumerable<string> Text(SourceTree tree, string pattern, string what) =>
         tree.Files.SelectMany(file => Find(file, file.Text, pattern, what));

@@ -101,7 +101,7 @@ internal static class TaskRules
         },
     ];
 
-    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "compat", "tests", "campaigns");
+    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "tests", "campaigns");
 
     private static IEnumerable<string> Sleeps(SourceFile file) =>
         Regex.Matches(file.Code, @"\bThread\.Sleep\b|\bTask\.Delay\s*(?<list>\((?>[^()]+|(?<o>\()|(?<-o>\)))*\))")

@@ -1,4 +1,0 @@
-namespace Swarm.Nats.JetStream;
-
-/// <summary>The response to a purge.</summary>
-internal sealed record StreamPurgeResponse(bool Success, ulong Purged);
