@@ -41,9 +41,7 @@ internal sealed class AgentSuspension(
             return;
         }
 
-        bool IsLeft(RunState run) =>
-            stop is null ? run.OutlastsHost : run.Scope is { Spec.StartsOnce: true, Recorder.HasEnded: true };
-        runner.IsLeftToNextProcess = IsLeft;
+        runner.Leaves = stop is null ? LeftWork.OutlastingHost : LeftWork.IrreplaceableResults;
         await (pilots.Fleet?.EndAsync() ?? Task.CompletedTask);
         await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), none);
 
@@ -51,7 +49,7 @@ internal sealed class AgentSuspension(
         await reader.WaitAsync(state => state.IsDraining, s_inputTimeout, none);
         await WhenEndedAsync([.. runner.Unfinished.Where(run => stop is not null || !run.RunsElsewhere)])
             .WaitAsync(stop?.Grace ?? options.Grace, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        RunState[] late = [.. runner.Unfinished.Where(run => !IsLeft(run))];
+        RunState[] late = [.. runner.Unfinished.Where(run => !run.IsPartOf(runner.Leaves))];
         await Task.WhenAll(late.Select(run => run.CancelAsync()));
         await WhenEndedAsync(late);
 

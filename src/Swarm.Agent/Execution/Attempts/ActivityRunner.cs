@@ -135,8 +135,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Canceled when this process is about to be replaced.</summary>
     internal CancellationToken Restarting { get; init; }
 
-    /// <summary>Tells which attempts this process leaves to the next; null unless it is ending in that way.</summary>
-    internal Func<RunState, bool>? IsLeftToNextProcess { get; set; }
+    /// <summary>What this process leaves to the next; none until it is ending.</summary>
+    internal LeftWork Leaves { get; set; }
 
     /// <summary>The attempts that have not ended.</summary>
     internal IEnumerable<RunState> Unfinished => _runs.Values.Where(run => !run.Settled.Task.IsCompleted);
@@ -253,7 +253,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
     internal void Preempt(ActivityId activity, Attempt attempt)
     {
-        if (_runs.TryGetValue((activity, attempt), out RunState? state) && IsLeftToNextProcess?.Invoke(state) != true)
+        if (_runs.TryGetValue((activity, attempt), out RunState? state) && !state.IsPartOf(Leaves))
         {
             _tasks.Start(state.PreemptAsync);
         }
@@ -400,7 +400,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         if (!state.IsCanceled)
         {
-            bool isStopping = IsLeftToNextProcess is not null || _stopToken.IsCancellationRequested;
+            bool isStopping = Leaves != LeftWork.None || _stopToken.IsCancellationRequested;
             outcome = await run.SaveCheckpointAsync(outcome, isStopping);
             outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
             outcome = run.KeepLeftovers(outcome);

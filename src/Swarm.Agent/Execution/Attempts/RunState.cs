@@ -61,6 +61,13 @@ internal sealed class RunState : IDisposable
         _source.Dispose();
     }
 
+    internal bool IsPartOf(LeftWork left) => left switch
+    {
+        LeftWork.OutlastingHost => OutlastsHost,
+        LeftWork.IrreplaceableResults => Scope.Spec.StartsOnce && Scope.Recorder.HasEnded,
+        _ => false,
+    };
+
     /// <summary>Interrupts its program, unless it has ended meanwhile.</summary>
     internal Task PreemptAsync()
     {
