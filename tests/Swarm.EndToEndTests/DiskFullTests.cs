@@ -82,8 +82,16 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
             "--bash", "next", swarm.RecordExecution, "--after", "work");
         await swarm.WaitForRunsAsync("work", 1);
 
-        string filler = Fill(disk.Path, leaveMiB: 4);
-        await swarm.Founder.WaitForLogAsync("the log is rejecting new entries");
+        // The first filling only makes the log release its ballast.
+        string filler = "";
+        await Until.HoldsAsync(
+            () =>
+            {
+                filler = Fill(disk.Path, leaveMiB: 4);
+                return swarm.Founder.Log.Any(line => line.Contains("the log is rejecting new entries"));
+            },
+            TestHome.CommandTimeout,
+            "the log has stopped");
         swarm.Open("go");
         await swarm.WaitForRunsAsync("work", 2);
         foreach (string agent in new[] { "a", "b" })
@@ -105,7 +113,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
     private static string Fill(string folder, int leaveMiB)
     {
         string filler = Path.Combine(folder, "filler");
-        using FileStream file = File.Create(filler);
+        using FileStream file = new(filler, FileMode.Append);
         byte[] chunk = new byte[1 << 20];
         while (new DriveInfo(folder).AvailableFreeSpace > (long)leaveMiB << 20)
         {

@@ -92,6 +92,7 @@ public sealed class LogReserveTests(TestPrograms programs, ITestOutputHelper out
 
         host.Fill("filler");
 
+        await Until.HoldsAsync(() => host.FreeBytes > 64 << 20, TestHome.CommandTimeout, "the ballast is released");
         await host.WaitForStatusAsync("0 MiB of disk space left");
         await host.WaitForStatusAsync("free space there, for example with 'swarm campaign delete'");
         (await swarm.RunAsync("campaign", "delete", "second")).AssertSuccess();
@@ -114,6 +115,8 @@ public sealed class LogReserveTests(TestPrograms programs, ITestOutputHelper out
     private sealed class Host(TestSwarm swarm, LoopDisk disk) : IAsyncDisposable
     {
         internal TestSwarm Swarm => swarm;
+
+        internal long FreeBytes => new DriveInfo(disk.Path).AvailableFreeSpace;
 
         internal static async Task<Host> StartAsync(TestPrograms programs, ITestOutputHelper output)
         {
@@ -139,7 +142,7 @@ public sealed class LogReserveTests(TestPrograms programs, ITestOutputHelper out
         internal string Fill(string name, int leaveMiB = 4)
         {
             string path = Path.Combine(disk.Path, name);
-            long sizeBytes = new DriveInfo(disk.Path).AvailableFreeSpace - (leaveMiB << 20);
+            long sizeBytes = FreeBytes - (leaveMiB << 20);
             File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, preallocationSize: sizeBytes).Dispose();
             return path;
         }

@@ -3,6 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.EventLog;
 using Swarm.Model;
@@ -35,7 +36,7 @@ public sealed class DiskFullTests
             Assert.IsType<AppendOutcome.Stored>(await AppendAsync(pool, number));
         }
 
-        string filler = Fill(disk, leaveMiB: 4);
+        string filler = await FillReserveAsync(disk);
         AppendOutcome refused = await AppendUntilAsync(pool, outcome => outcome is AppendOutcome.Refused);
         AppendOutcome campaign = await pool.SubmitAsync(TestEntries.Campaign("large", 4_000), None);
         File.Delete(filler);
@@ -58,7 +59,7 @@ public sealed class DiskFullTests
         await using JetStreamEventLog guest = await NewPoolAsync(access with { StoreFolder = null }, founding: false);
         byte[] content = new byte[1 << 20];
 
-        string filler = Fill(disk, leaveMiB: 4);
+        string filler = await FillReserveAsync(disk);
         AppendOutcome refused = await AppendUntilAsync(guest, outcome => outcome is AppendOutcome.Refused);
         AppendOutcome campaign = await guest.SubmitAsync(TestEntries.Campaign("small", 1), None);
         SwarmException upload = await Assert.ThrowsAsync<SwarmException>(
@@ -146,10 +147,25 @@ public sealed class DiskFullTests
         return pool;
     }
 
+    // The first filling only makes the log release its ballast.
+    private static async Task<string> FillReserveAsync(LoopDisk disk)
+    {
+        string filler = "";
+        await Until.HoldsAsync(
+            () =>
+            {
+                filler = Fill(disk, leaveMiB: 4);
+                return LogReserve.IsSpentAt(disk.Path);
+            },
+            Limit,
+            "the reserve is spent");
+        return filler;
+    }
+
     private static string Fill(LoopDisk disk, int leaveMiB)
     {
         string filler = Path.Combine(disk.Path, "filler");
-        using FileStream file = File.Create(filler);
+        using FileStream file = new(filler, FileMode.Append);
         byte[] chunk = new byte[1 << 20];
         while (new DriveInfo(disk.Path).AvailableFreeSpace > (long)leaveMiB << 20)
         {
