@@ -15,7 +15,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         string kept = await SubmitAsync(swarm, "kept", "sleep 600");
         (await swarm.PoolAsync("a", "backup", "log.tar")).AssertSuccess();
         string lost = await SubmitAsync(swarm, "later");
-        (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("a", "snapshot")).AssertSuccess();
         await swarm.JsonAsync("campaign", "cancel", kept);
         await swarm.JsonAsync("campaign", "retry", kept);
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("a", swarm.Home.SocketOf("a"))]);
@@ -61,7 +61,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.JsonAsync("campaign", "delete", deleted);
         await AddTriggerAsync("removed");
         await swarm.JsonAsync("trigger", "remove", "removed");
-        (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("a", "snapshot")).AssertSuccess();
         (await swarm.PoolAsync("a", "backup", "early.tar")).AssertSuccess();
         await AddTriggerAsync("frames");
         await AddTriggerAsync("brief");

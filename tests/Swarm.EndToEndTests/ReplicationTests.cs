@@ -164,9 +164,9 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
 
         await swarm.WaitForCommonViewAsync(s_replicas);
         string early = await CompleteAsync(swarm, "a", "early");
-        (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("a", "snapshot")).AssertSuccess();
         (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
-        long first = (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess().Json.GetProperty("sequence").GetInt64();
+        long first = (await swarm.PoolAsync("b", "snapshot")).AssertSuccess().Json.GetProperty("sequence").GetInt64();
         (await swarm.PoolAsync("b", "snapshot")).AssertSuccess();
         await Until.HoldsAsync(
             async () => await swarm.PoolAsync("b", "status") is { ExitCode: 0 } status

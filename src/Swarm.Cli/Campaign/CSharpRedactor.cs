@@ -162,7 +162,7 @@ internal sealed partial class CSharpRedactor
             return token.Text;
         }
 
-        if (previous != "." && next is "," or ")" or ";")
+        if (previous != "." && next is "," or ")" or ";" or "}")
         {
             _secretVariables.Add(token.Text);
         }

@@ -98,7 +98,7 @@ internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Ou
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of($"{output.Reference}")}' {unusable.Message}. Let the step write UTF-8, or get the "
+                $"'{Printable.Of($"{output}")}' {unusable.Message}. Let the step write UTF-8, or get the "
                 + "file's bytes with DownloadAsync().",
                 unusable);
         }

@@ -50,7 +50,7 @@ internal static class CommonFixtureChecks
     // These two count up to the present.
     private static string WithoutAges(string json)
     {
-        JsonNode released = JsonNode.Parse(swarm)!;
+        JsonNode released = JsonNode.Parse(json)!;
         JsonObject first = (released is JsonArray list ? list[0]! : released).AsObject();
         first.Remove("heardAgoMicros");
         if ((string?)first["state"] == "Running")

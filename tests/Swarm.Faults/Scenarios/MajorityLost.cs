@@ -20,7 +20,7 @@ internal sealed class MajorityLost : IFaultTest
         (await swarm.PoolAsync("a", "replicate", "a", "b", "c")).AssertSuccess();
         await new Submitter(run).SubmitAsync("before", "b");
         await run.CompletesAsync("b", Replicas.Timeout);
-        (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("b", "snapshot")).AssertSuccess();
         await swarm.WaitForCopiesAsync("b", "a", "b", "c");
         string[] recover = ["pool", "recover", "--name", "b", .. Replicas.Launch.Flags];
         await swarm["b"].KillAsync();

@@ -256,7 +256,8 @@ public sealed class StartCommand
         _simulator.Rest(Math.Max(50_000, seconds * 1_000_000L));
     }
 
-    private CampaignQueries Find(string id) => Witness.Process!.Core.Queries.Find(CampaignId.Parse(id))!;
+    private CampaignQueries Find(string id) => Witness.Process!.Core.Queries.Find(CampaignId.Parse(id))
+        ?? throw World.Monitor.Violation($"campaign {id} was not accepted");
 
     private void Expect(string id, ActivityState state, int starts)
     {

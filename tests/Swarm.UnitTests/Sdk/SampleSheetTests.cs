@@ -152,9 +152,7 @@ public sealed class SampleSheetTests : IDisposable
     [Fact]
     public void A_file_in_a_code_page_is_refused() => Assert.Contains(
         "is not text in UTF-8. Save it as UTF-8",
-        Assert.Throws<SwarmException>(() => Read(Encoding.Latin1.GetBytes("site
-Köln
-"))).Message);
+        Assert.Throws<SwarmException>(() => Read(Encoding.Latin1.GetBytes("site\nKöln\n"))).Message);
 
     [Fact]
     public void Cells_stay_text()

@@ -104,19 +104,21 @@ public sealed class SingleStartTests
     }
 
     [Fact]
-    public void A_resume_refuses_one_that_still_runs_and_releases_its_optional_reader_once()
+    public void A_resume_is_refused_while_one_runs_and_afterwards_releases_its_optional_reader_once()
     {
         ActivitySpec reader = SteeringLog.Step("use", "measure");
         reader = reader with { Inputs = [reader.Inputs[0] with { IsIfCompleted = true }] };
         CampaignRecord first = _log.Submit(null, s_measure, reader);
-        Start(first, 0, _log.A);
+        (ActivityId, Attempt) started = Start(first, 0, _log.A);
 
+        Assert.Null(_log.Submit(first, s_measure, reader));
+        Assert.Contains("is still running 'measure'", _log.Builder.LastResult.IgnoreReason);
+        _log.Builder.End(started, _log.A, s_drained);
         CampaignRecord second = _log.Submit(first, s_measure, reader);
 
         Assert.Equal([Failed, Queued], SteeringLog.StatesOf(second));
         Assert.Single(_log.Builder.LastResult.Changes, change => change.State == Queued);
         Assert.StartsWith("it has started in c0", second.RootCauseMessage);
-        Assert.Equal(Assigned, first.Activities[0].State);
         _log.AssertSnapshotIsExact();
     }
 
