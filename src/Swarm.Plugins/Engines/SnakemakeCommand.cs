@@ -31,9 +31,12 @@ internal static class SnakemakeCommand
             }
         }
 
+        // The mark of a failed job tells a retry when that job began.
+        string[] keep = isProject ? ["--keep-incomplete"] : [];
+
         // The last option ends the list of resources, which would swallow the targets.
         int cores = Math.Max(1, (int)context.Spec.Resources.Cores);
-        return [.. start, "--cores", $"{cores}", .. total, "--nocolor", .. own];
+        return [.. start, .. keep, "--cores", $"{cores}", .. total, "--nocolor", .. own];
     }
 
     /// <summary>

@@ -42,7 +42,9 @@ public sealed class FinishedJobsTests : IDisposable
         File.Delete(_earlier.PathOf(RecordOf(Finished, "outdated")));
         File.WriteAllText(_earlier.PathOf(EngineProjects.SummaryFile), "done\t-\noutdated\t-\nwritten on\t-\n");
         Write("done", "done.log", "outdated", "half", "halves/a", longName, "absolute", "written on");
-        Write(RecordOf(Finished, "done"), RecordOf(Finished, "half"), ".snakemake/locks/0.output.lock");
+        Put(_earlier, RecordOf(Finished, "done"), """{ "log": ["done.log"] }""");
+        Write(RecordOf(Finished, "half"), ".snakemake/locks/0.output.lock");
+        File.SetLastWriteTimeUtc(_earlier.PathOf(EngineProjects.SummaryFile), DateTime.UnixEpoch);
         Write(RecordOf(Begun, "half"), RecordOf(Begun, "halves"), RecordOf(Begun, longName));
         Write(RecordOf(Begun, "/scratch/worker/view/flow/absolute"), RecordOf(Begun, "/scratch/outside"));
 
@@ -92,6 +94,26 @@ public sealed class FinishedJobsTests : IDisposable
         Assert.Equal(
             [RecordOf(Finished, "done"), "Snakefile", "done", "done.index"],
             FilesOfNext().Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("failed.log 20 30", "failed.log", "beside")]
+    [InlineData("failed.log 20 30,early.index 3 4", "failed.log", "beside")]
+    [InlineData("failed.log 20 30,whose 12 13", "failed.log whose", "beside before")]
+    [InlineData("shared.txt 2 25", "shared.txt", "beside before early")]
+    [InlineData("whose 12 13", "", "")]
+    public void The_jobs_that_may_have_written_a_file_of_the_failed_job_run_again(
+        string files, string dropped, string repeated)
+    {
+        JobsInDoubt doubt = JobsInDoubt.Find(20, Parse(files), Parse("early 1 5,before 6 15,beside 10 40"));
+
+        Assert.Equal(dropped.Split(' ', StringSplitOptions.RemoveEmptyEntries).Order(), doubt.Files.Order());
+        Assert.Equal(repeated.Split(' ', StringSplitOptions.RemoveEmptyEntries).Order(), doubt.Outputs.Order());
+
+        static IEnumerable<JobsInDoubt.Period> Parse(string text) =>
+            from one in text.Split(',')
+            let words = one.Split(' ')
+            select new JobsInDoubt.Period(words[0], long.Parse(words[1], null), long.Parse(words[2], null));
     }
 
     [Fact]

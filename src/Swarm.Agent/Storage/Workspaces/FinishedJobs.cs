@@ -8,8 +8,8 @@ namespace Swarm.Agent.Storage.Workspaces;
 /// </summary>
 /// <remarks>
 /// An output of an unfinished job stays behind, and the new copy keeps the user's version of it with its record. So
-/// Snakemake finds it outdated for the same reason as before. Logs and undeclared files move, unless they were created
-/// after the last job had finished.
+/// Snakemake finds it outdated for the same reason as before. Logs and undeclared files move, except for those of
+/// <see cref="JobsInDoubt"/>.
 /// </remarks>
 internal sealed class FinishedJobs
 {
@@ -24,7 +24,7 @@ internal sealed class FinishedJobs
     private readonly List<(string Name, FileStat Facts)> _entries = [];
     private readonly HashSet<string> _finished = [];
     private readonly HashSet<string> _unfinished = [];
-    private readonly long _lastFinishNanos;
+    private readonly JobsInDoubt _doubt;
 
     /// <summary>Reads Snakemake's records in a workspace whose programs have ended.</summary>
     /// <exception cref="IOException">The workspace cannot be read.</exception>
@@ -40,13 +40,14 @@ internal sealed class FinishedJobs
         _unfinished.UnionWith(records.Where(one => one.IsIncomplete).Select(OutputOf).OfType<string>());
         _finished.UnionWith(records.Select(OutputOf).OfType<string>().Except(_unfinished));
 
-        // Snakemake drops the mark of a job that has failed, whose background process may have written on.
+        // An output that has no record may be from the background process of a failed job.
         string[] declared = [.. new ProjectCopy(earlier).ReadOutputs()];
         _unfinished.UnionWith(records.Select(one => one.Folder).Distinct()
             .SelectMany(folder => declared.Select(output => Locate(folder, output))).OfType<string>()
             .Except(_finished));
-        _lastFinishNanos = _entries.Where(entry => RecordOf(entry) is { IsIncomplete: false })
-            .Select(entry => entry.Facts.WrittenNanos).DefaultIfEmpty().Max();
+        _doubt = FindDoubt();
+        _finished.ExceptWith(_doubt.Outputs);
+        _unfinished.UnionWith(_doubt.Outputs);
     }
 
     /// <summary>Whether any job has finished.</summary>
@@ -68,10 +69,17 @@ internal sealed class FinishedJobs
 
         HashSet<string> moved = [];
         HashSet<string> folders = [""];
-        foreach ((string name, FileStat facts) in _entries.Where(Moves))
+        (string Name, FileStat Facts)[] moving = [.. _entries.Where(Moves)];
+        HashSet<string> needed =
+        [
+            .. moving.Where(entry => !entry.Facts.IsFolder || CreationOf(entry) < _doubt.SinceNanos
+                    || RefPath.WithFolders(entry.Name).Any(_finished.Contains))
+                .SelectMany(entry => RefPath.WithFolders(entry.Name)),
+        ];
+        foreach ((string name, FileStat facts) in moving)
         {
             string target = workspace.PathOf(name);
-            if (!folders.Contains(Path.GetDirectoryName(name)!) || isShared(target))
+            if (!needed.Contains(name) || !folders.Contains(Path.GetDirectoryName(name)!) || isShared(target))
             {
                 continue;
             }
@@ -151,14 +159,44 @@ internal sealed class FinishedJobs
         }
 
         return (facts.IsFile || facts.IsFolder || facts.IsLink)
-            && !RefPath.WithFolders(name).Any(_unfinished.Contains) && !IsOfUnfinishedJob(entry)
+            && !RefPath.WithFolders(name).Any(_unfinished.Contains) && !_doubt.Files.Contains(name)
             && (facts.IsFolder || IsNew(entry) || RefPath.WithFolders(name).Any(_finished.Contains));
     }
 
-    // A file from a worker was created here after its last write, so its birth says nothing.
-    private bool IsOfUnfinishedJob((string Name, FileStat Facts) entry) =>
-        entry.Facts.IsFile && FileCalls.BirthOf(_earlier.PathOf(entry.Name)) is { } born
-        && born > _lastFinishNanos && born <= entry.Facts.WrittenNanos;
+    private JobsInDoubt FindDoubt()
+    {
+        List<JobsInDoubt.Period> finished = [];
+        HashSet<string> declared = [.. _finished, .. _unfinished];
+        long? firstMarkNanos = null;
+        foreach ((string Name, FileStat Facts) entry in _entries.Where(IsNew))
+        {
+            SnakemakeRecord? record = RecordOf(entry);
+            if (record is { IsIncomplete: true })
+            {
+                firstMarkNanos = Math.Min(firstMarkNanos ?? long.MaxValue, entry.Facts.WrittenNanos);
+            }
+            else if (record is not null && OutputOf(record) is { } output && _finished.Contains(output))
+            {
+                (long startNanos, string[] logs) = SnakemakeRecord.ReadJob(_earlier.PathOf(entry.Name));
+                finished.Add(new(output, startNanos, entry.Facts.WrittenNanos));
+                declared.UnionWith(logs.Select(log => Locate(record.Folder, log)).OfType<string>());
+            }
+        }
+
+        IEnumerable<JobsInDoubt.Period> undeclared =
+            from entry in _entries
+            where !entry.Facts.IsFolder && IsNew(entry) && !SnakemakeRecord.IsSnakemakes(entry.Name)
+                && !RefPath.WithFolders(entry.Name).Any(declared.Contains)
+            select new JobsInDoubt.Period(entry.Name, CreationOf(entry), entry.Facts.WrittenNanos);
+
+        // A job without outputs leaves no mark. It usually comes last.
+        long sinceNanos = firstMarkNanos ?? finished.Select(job => job.EndNanos + 1).DefaultIfEmpty().Max();
+        return JobsInDoubt.Find(sinceNanos, undeclared, finished);
+    }
+
+    // A file from a worker was created here after its last write, so its creation is unknown.
+    private long CreationOf((string Name, FileStat Facts) entry) =>
+        FileCalls.BirthOf(_earlier.PathOf(entry.Name)) is { } born && born <= entry.Facts.WrittenNanos ? born : 0;
 
     // The user's versions of the finished outputs go, and so do the marks that those were incomplete.
     private void RemoveReplaced(Workspace workspace, Func<string, bool> isShared)

@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Swarm.Agent.Storage.Workspaces;
 
@@ -37,5 +39,24 @@ internal sealed record SnakemakeRecord(string Folder, string Output, bool IsInco
             string.Join('/', names[..own]),
             Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded)),
             kind == Incomplete);
+    }
+
+    /// <summary>The start and the logs of the job that a record calls finished; 0 and none if it does not say.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    internal static (long StartNanos, string[] Logs) ReadJob(string path)
+    {
+        try
+        {
+            using FileStream file = File.OpenRead(path);
+            JsonNode? job = JsonNode.Parse(file);
+            return (
+                (long)((job?["starttime"]?.GetValue<decimal>() ?? 0) * 1_000_000) * 1000,
+                [.. (job?["log"]?.AsArray() ?? []).Select(log => $"{log}")]);
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException or FormatException
+            or OverflowException or ArgumentException)
+        {
+            return (0, []);
+        }
     }
 }
