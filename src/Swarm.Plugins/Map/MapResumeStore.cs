@@ -71,6 +71,9 @@ internal sealed class MapResumeStore
     internal static IEnumerable<string> CheckSubmitted(ActivitySpec activity) =>
         HasTries(activity) && ChoiceOf(activity) is null && HasOutputs(activity) ? [TriesRefusal] : [];
 
+    /// <summary>Whether an element that was interrupted may run again within the attempt, beside its files.</summary>
+    internal static bool MayRepeatElement(ActivitySpec activity) => Continues(activity) && !activity.StartsOnce;
+
     /// <summary>
     /// Rejects an input with the journal's file name, which would be read and written as the journal.
     /// </summary>

@@ -150,7 +150,7 @@ def run_map(path: str) -> None:
     parsl.load(make_config(retries=LOST_WORKER_RETRIES, initialize_logging=False))
     run = parsl.python_app(swarm_driver.run)
     running: dict[Future[Any], str] = {}
-    with open(job["journal"], "a", encoding="utf-8") as journal:
+    with swarm_driver.starts_recorded(job), open(job["journal"], "a", encoding="utf-8") as journal:
         while True:
             for index, command in islice(elements, 8 * WORKERS - len(running)):
                 running[run(index, command, job)] = index

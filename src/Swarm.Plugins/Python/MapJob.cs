@@ -5,7 +5,8 @@ using Swarm.Plugins.Map;
 namespace Swarm.Plugins.Python;
 
 /// <summary>The file that tells a Python engine which elements of a map to run.</summary>
-internal sealed record MapJob(string Folder, int Tries, string Journal, Dictionary<int, IReadOnlyList<string>> Elements)
+internal sealed record MapJob(
+    string Folder, int Tries, bool MayRepeat, string Journal, Dictionary<int, IReadOnlyList<string>> Elements)
 {
     /// <summary>Writes the elements that have not succeeded yet, and returns the path.</summary>
     internal static string Write(ActivityContext context, ElementJournal journal, string path)
@@ -23,6 +24,7 @@ internal sealed record MapJob(string Folder, int Tries, string Journal, Dictiona
         MapJob job = new(
             context.WorkingDirectory,
             MapPlugin.NumberOf(context.Spec, "tries", 1),
+            MapResumeStore.MayRepeatElement(context.Spec),
             journal.FilePath,
             journal.Open.ToDictionary(
                 index => index, IReadOnlyList<string> (index) => table.Fill(context.Arguments, index)));

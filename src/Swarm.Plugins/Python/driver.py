@@ -4,6 +4,7 @@
     map JOB.json                     runs each command of the job on the cluster of DASK_SCHEDULER_ADDRESS
     port ADDRESS                     says on which port a running scheduler serves its counters
 """
+import contextlib
 import json
 import os
 import re
@@ -85,8 +86,37 @@ def tail(index, printed):
     return printed + b"\n" if printed and not printed.endswith(b"\n") else printed
 
 
+@contextlib.contextmanager
+def starts_recorded(job):
+    """Provides the file in which each element marks its start, if an element must not run twice."""
+    if job["mayRepeat"]:
+        yield
+        return
+    job["started"] = os.path.join(job["folder"], ".swarm-started")
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(job["started"])
+    open(job["started"], "xb").close()
+    try:
+        yield
+    finally:
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(job["started"])
+
+
+def has_started(index, job):
+    """Marks the start of an element, and says whether it had one. An engine repeats the tasks of a lost worker."""
+    if "started" not in job:
+        return False
+    with open(job["started"], "r+b", buffering=0) as marks:
+        before = os.pread(marks.fileno(), 1, int(index))
+        os.pwrite(marks.fileno(), b"1", int(index))
+    return before == b"1"
+
+
 def run(index, command, job):
     """On a worker: one element, tried until it ends well."""
+    if has_started(index, job):
+        return index, 1, 1, 0, "its worker was lost, perhaps for lack of memory"
     start = time.perf_counter()
     out = err = b""
     for attempt in range(1, job["tries"] + 1):
@@ -120,7 +150,7 @@ def run_all(path):
         job = json.load(file)
     # That of this Python: whoever named an environment wants the programs to be in it.
     job["environment"] = dict(os.environ)
-    with Client() as client, open(job["journal"], "a", encoding="utf-8") as journal:
+    with starts_recorded(job), Client() as client, open(job["journal"], "a", encoding="utf-8") as journal:
         elements = job.pop("elements")
         shared = client.scatter(job, broadcast=True)
         futures = client.map(run, list(elements), list(elements.values()), job=shared, pure=False)

@@ -200,6 +200,17 @@ public sealed class FlowPluginTests : IAsyncLifetime
     }
 
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py")]
+    public async Task An_element_whose_dask_worker_is_killed_does_not_run_again_beside_its_files()
+    {
+        string line = "echo row >> x; [ -e died ] || { touch died; kill -9 $PPID; }";
+
+        ActivityOutcome.Failed failed =
+            await _site.Fail(Orders.Single(Spec("dask", ["sh", "-c", line], "x", ("count", "1"), s_python)));
+
+        Assert.Contains("its worker was lost", failed.Message);
+    }
+
+    [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py")]
     public async Task A_dask_worker_that_is_killed_is_replaced_and_its_task_runs_again()
     {
         _site.Write("die.py", """
