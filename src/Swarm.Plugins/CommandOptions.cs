@@ -22,7 +22,8 @@ public sealed record CommandOptions
     public IReadOnlyList<string> Get { get; init; } = [];
 
     /// <summary>
-    /// The command that uploads <c>{file}</c> to <c>{url}</c> and creates its folders. Default: no uploads.
+    /// The command that uploads <c>{file}</c> to <c>{url}</c> and creates its folders. It needs <c>list</c> or
+    /// <c>missingExitCode</c>. Default: no uploads.
     /// </summary>
     public IReadOnlyList<string> Put { get; init; } = [];
 

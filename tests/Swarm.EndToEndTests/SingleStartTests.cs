@@ -108,6 +108,7 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
               - schemes: [tape]
                 get: [cp, "{path}", "{file}"]
                 put: [sh, {{tool}}, "{file}", "{path}"]
+                missingExitCode: 1
                 unreachableExitCode: 75
             """);
         TestAgent agent = await swarm.AddAsync("a", "--config", config);

@@ -30,6 +30,9 @@ internal static class CommandProblems
             (options.Preset is not null && hasOwn, "has a preset and commands or exit codes; remove one of them"),
             (options.Preset is null && !Has(options.Get, "{file}"), "needs a preset, or a 'get' with {file}"),
             (options.Put.Count > 0 && !Has(options.Put, "{file}"), "has a 'put' without {file}; add that argument"),
+            (options is { Put.Count: > 0, List.Count: 0, MissingExitCode: null },
+                "has a 'put', but could not tell whether it overwrites a file; add 'list', or the 'missingExitCode' of "
+                    + "its 'get'"),
             (options.Rename.Count > 0 && !Has(options.Rename, "{toUrl}") && !Has(options.Rename, "{toPath}"),
                 "has a 'rename' without {toUrl} or {toPath}; add that argument"),
             (commands.Any(command => command.Where((word, i) => StorageTool.Placeholder.IsMatch(word)

@@ -95,6 +95,7 @@ public sealed class CommandMoverTests : TestWithPrograms
             Put = [tool, "{file}", "{path}"],
             Rename = ["mv", "{path}", "{toPath}"],
             Remove = ["rm", "{path}"],
+            MissingExitCode = 2,
             UnreachableExitCode = 75,
         };
         string secret = Moves.Private(_files.Write("secret", "s3cr3t"));
@@ -243,6 +244,7 @@ public sealed class CommandMoverTests : TestWithPrograms
             Schemes = ["tape"],
             Get = ["cp", "{path}", "{file}"],
             Put = ["install", "-D", "{file}", "{path}"],
+            MissingExitCode = 1,
         };
         await using TestNet net = new() { ExtraMovers = { await MoverAsync(new() { Commands = [command] }, "tape") } };
         string shelf = Path.GetDirectoryName(_files.Write("shelf/a", "by hand"))!;
