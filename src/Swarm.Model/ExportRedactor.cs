@@ -59,7 +59,7 @@ internal static class ExportRedactor
 
     // The first group of each is the text before the secret.
     private static readonly ScreenedRegex[] s_values =
-        [s_header, s_assignment, s_flag, s_login, s_quotedLogin, .. CommandLinePasswords.Patterns];
+        [s_header, s_assignment, s_flag, s_login, s_quotedLogin, .. PasswordArgumentPatterns.Patterns];
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text) =>
@@ -113,7 +113,7 @@ internal static class ExportRedactor
     {
         string[] values = LongestFirst(variableValues, MinVariableLength);
         string previous = "";
-        foreach (string argument in CommandLinePasswords.HideIn([.. arguments]))
+        foreach (string argument in PasswordArgumentPatterns.HideIn([.. arguments]))
         {
             bool isValue = previous.StartsWith('-') && !argument.StartsWith("--", StringComparison.Ordinal);
             bool isSecret = isValue && (IsSecret(previous, argument) || IsLogin(previous, argument));
@@ -138,7 +138,7 @@ internal static class ExportRedactor
     {
         string line = string.Join(' ', command);
         IEnumerable<string> written = s_assignment.Matches(line).Concat(s_flag.Matches(line))
-            .Concat(CommandLinePasswords.Patterns.SelectMany(pattern => pattern.Matches(line)))
+            .Concat(PasswordArgumentPatterns.Patterns.SelectMany(pattern => pattern.Matches(line)))
             .Where(match => !SecretPatterns.IsHarmless(match.ValueSpan)).Take(MaxSecrets)
             .Select(match => match.Value[match.Groups[1].Length..].Trim('"', '\''))
             .Where(value => !value.StartsWith('$'));

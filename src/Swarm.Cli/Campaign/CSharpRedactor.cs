@@ -217,7 +217,7 @@ internal sealed partial class CSharpRedactor
         {
             _words.Add(word);
             return _words.Count is > 1 and <= MaxWords && !word.Any(char.IsWhiteSpace)
-                && CommandLinePasswords.HideIn([.. _words])[^1] != word;
+                && PasswordArgumentPatterns.HideIn([.. _words])[^1] != word;
         }
 
         internal void NextArgument(bool isAfterSecretName)

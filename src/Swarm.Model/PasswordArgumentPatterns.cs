@@ -4,7 +4,7 @@ using static Swarm.Model.ExportRedactor;
 namespace Swarm.Model;
 
 /// <summary>Where common tools take a password on their command line, under a name that does not tell.</summary>
-internal static class CommandLinePasswords
+internal static class PasswordArgumentPatterns
 {
     // Any other arguments of the same command.
     private const string Others = $@"(?:{Gap}(?:{Quoted}|\\\r?\n|[^;&|\n])*?)??";
