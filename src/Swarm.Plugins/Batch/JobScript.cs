@@ -183,7 +183,7 @@ internal sealed class JobScript(string folder)
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
-        script.Append(JobSampler.ScriptOf(context.Spec));
+        script.Append(JobSampler.ScriptOf(context.Spec)).Append(WriterScan.Define(context));
         script.Append(SuspensionLog.Start).Append(JobSignals.Functions).Append(Prologue);
 
         // The node's profile may have set these, which override the activity's LANG.
@@ -203,8 +203,8 @@ internal sealed class JobScript(string folder)
         string wait = JobWriters.Wait(context, logs.Error);
         script.Append(wait.Length > 0 ? JobWriters.Mark : "");
         script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context, logs)} &\n");
-        script.Append("swarm_supervise $!\ncode=$swarm_code\n").Append(BlameWarning(logs.Error));
-        script.Append(wait).Append(RecordExit);
+        script.Append("swarm_supervise $!\ncode=$swarm_code\n").Append(WriterScan.AtEnd(context));
+        script.Append(BlameWarning(logs.Error)).Append(wait).Append(RecordExit);
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path, script.ToString());
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

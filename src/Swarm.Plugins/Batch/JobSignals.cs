@@ -150,6 +150,7 @@ internal static class JobSignals
               case " $swarm_sent " in *" $swarm_signal "*) continue ;; esac
               swarm_sent="$swarm_sent $swarm_signal"
               [ -z "$swarm_missed" ] || swarm_send_stop
+              {{WriterScan.OnSignal}}
               swarm_on_stop $swarm_signal
             done
           done

@@ -10,7 +10,7 @@ namespace Swarm.Plugins.Batch;
 internal static class SuspensionLog
 {
     /// <summary>The lines that start the loop, if this shell can receive the signal that ends it.</summary>
-    /// <remarks>They follow those of <see cref="JobSampler"/>, whose report joins an exit record.</remarks>
+    /// <remarks>They follow those of <see cref="JobSampler"/> and <see cref="WriterScan"/>.</remarks>
     internal const string Start = """
         swarm_watch() {
           swarm_over=; trap 'swarm_over=yes' ALRM
@@ -23,7 +23,7 @@ internal static class SuspensionLog
             sleep 1 &
             [ "$swarm_over" ] || wait $! || [ $? -gt 128 ] || return
             [ -z "$swarm_over" ] || { kill -s KILL $!; wait; }
-            [ "$swarm_over" ] || swarm_sample
+            [ "$swarm_over" ] || { swarm_sample; swarm_scan; }
           done
         }
         swarm_watcher=; trap 'swarm_watcher=0' ALRM; kill -s ALRM $$; trap - ALRM

@@ -1,3 +1,4 @@
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
@@ -47,5 +48,51 @@ public sealed class BatchCheckpointTests
         });
 
         Assert.Contains("222M", File.ReadAllText(tools.Below("request")), StringComparison.Ordinal);
+    }
+
+    // The writer is dead when the agent looks, so only the job's own list shows that it had not finished.
+    [Theory]
+    [InlineData("exec 3> state", false)]
+    [InlineData("exec 3>> state", true)]
+    [InlineData("true > state; exec 3> other", true)]
+    public async Task A_lost_job_leaves_no_checkpoint_that_it_was_writing(string open, bool isSaved)
+    {
+        string line = $$"""
+            {{open}}; echo half >&3; touch opened
+            p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
+            list=$(dirname "$(tr '\0' '\n' </proc/$p/cmdline | tail -n 1)")/writing
+            until [ "$(find "$list" -newer opened 2>/dev/null)" ]; do sleep 0.1; done
+            kill -9 $p
+            """;
+        using TempFolder tools = new();
+        await using TestNet net = TestNet.Create();
+        net.Variables["PATH"] = $"{tools.Below("")}:{Environment.GetEnvironmentVariable("PATH")}";
+        foreach ((string name, string script) in ScriptedBatch.Commands)
+        {
+            tools.Write(name, script + "\n", executable: true);
+        }
+
+        TestSite site = net.Add("alpha");
+        await site.Fail(Orders.Single(
+            Orders.Spec("lsf", ["sh", "-c", line], null) with { Checkpoint = new CheckpointPolicy(["state"]) }));
+
+        Assert.Equal(isSaved, site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint is not null);
+    }
+
+    [Fact]
+    public void A_file_that_has_changed_since_the_scan_of_another_host_may_be_half_written()
+    {
+        using TempFolder folder = new();
+        string root = Path.GetDirectoryName(folder.Write("closed", ""))!;
+        using FileStream open = File.Create(folder.Below("open"));
+        Assert.False(MayBeWriting("open", long.MaxValue));
+
+        Assert.True(RemoteWriters.TryScan(root));
+
+        Assert.True(MayBeWriting("open", 0) && MayBeWriting("closed", long.MaxValue));
+        Assert.False(MayBeWriting("closed", 0));
+
+        bool MayBeWriting(string name, long written) =>
+            RemoteWriters.MayBeWriting(root, new Dictionary<string, long> { [name] = written });
     }
 }

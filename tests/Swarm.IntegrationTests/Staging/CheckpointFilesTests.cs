@@ -127,7 +127,7 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
             workspace, ["s"], _alpha.Staging.WatchFor(workspace), _alpha.Store,
             _alpha.Fabric.ManifestFetcherFor(order.Activity.Campaign, pins), TimeProvider.System);
 
-        Assert.Null(await files.SnapshotAsync(rereadsAll: false, default));
+        Assert.Null(await files.SnapshotAsync(isLast: false, default));
         await File.WriteAllTextAsync(workspace.PathOf("go"), "");
         await Execution.TempFolder.WaitForFileAsync(workspace.PathOf("closed"));
 

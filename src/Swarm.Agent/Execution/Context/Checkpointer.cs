@@ -70,7 +70,7 @@ internal sealed class Checkpointer(
     }
 
     /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
-    /// <param name="fetch">Brings the files into the workspace, or returns false; null if they are there.</param>
+    /// <param name="fetch">Updates the workspace from another host, or returns false; null on this host.</param>
     internal async Task SavePeriodicallyAsync(
         CheckpointFiles files,
         Func<CancellationToken, Task<bool>>? fetch,

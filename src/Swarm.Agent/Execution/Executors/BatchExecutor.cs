@@ -50,6 +50,14 @@ internal sealed class BatchExecutor(AttemptScope attempt, PluginSession session)
     private async ValueTask<PluginOutcome?> CallAsync(PluginRequest request, CancellationToken cancellationToken)
     {
         StagedAttempt staged = request.Staged;
+        request = request with
+        {
+            FetchCheckpoint = async token =>
+            {
+                await RemoteWriters.AwaitScanAsync(staged.Workspace.Root, Services.Time, token);
+                return true;
+            },
+        };
         LateOutputs? late =
             LateOutputs.Of(staged.Inputs.Layout, Services.Options, Services.Fabric.Folders, Services.Time);
         try

@@ -15,6 +15,6 @@ internal sealed record PluginRequest(StagedAttempt Staged, ActivityContext Conte
     /// <summary>Whether large outputs are hashed while they grow.</summary>
     internal bool HashesEarly { get; init; }
 
-    /// <summary>Brings the files of a checkpoint into the workspace; null if they are written there.</summary>
+    /// <summary>Makes the workspace show the state of a checkpoint on another host; null on this host.</summary>
     internal Func<CancellationToken, Task<bool>>? FetchCheckpoint { get; init; }
 }

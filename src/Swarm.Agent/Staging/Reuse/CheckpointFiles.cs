@@ -52,18 +52,20 @@ internal sealed class CheckpointFiles(
     /// <summary>
     /// Stores the files as they are now. The stored contents are marked to stay until the log names them.
     /// </summary>
-    /// <param name="rereadsAll">Whether to read also the files whose size and times are unchanged.</param>
+    /// <param name="isLast">Whether the program has ended. Files with unchanged size and times are then read too.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The files; null if the program had not finished one, or changed them meanwhile.</returns>
-    internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool rereadsAll, CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool isLast, CancellationToken cancellationToken)
     {
         using ContentPins.Scope use = store.BeginPinScope();
         SortedDictionary<string, FoundFile> found = Find();
 
         // A writer that opens a file after this check changes its status, which the second listing shows.
         string root = FileCalls.RealPath(workspace.Root) ?? workspace.Root;
-        if (UnfinishedWrites.FindIn(workspace.Root).Select(name => Path.Combine(root, name))
-            .Intersect(found.Values.Select(file => file.Path)).Any())
+        Dictionary<string, long> written = found.Values.Where(file => !file.Stat.IsFolder).DistinctBy(file => file.Path)
+            .ToDictionary(file => Path.GetRelativePath(root, file.Path), file => file.Stat.WrittenNanos);
+        if (UnfinishedWrites.FindIn(workspace.Root).Any(written.ContainsKey) || (isLast
+            ? RemoteWriters.WereKilled(workspace.Root, written) : RemoteWriters.MayBeWriting(workspace.Root, written)))
         {
             return null;
         }
@@ -77,7 +79,7 @@ internal sealed class CheckpointFiles(
                 continue;
             }
 
-            OutputFile? known = !rereadsAll && _stored.TryGetValue(path, out (FileStat Facts, OutputFile File) old)
+            OutputFile? known = !isLast && _stored.TryGetValue(path, out (FileStat Facts, OutputFile File) old)
                 && old.Facts == file.Stat ? old.File : null;
             if (known is not null)
             {

@@ -29,6 +29,9 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
     /// <inheritdoc cref="Inputs"/>
     internal OutputSender? Outputs { get; private set; }
 
+    /// <summary>The root of the workspace if the worker shares the agent's; else null.</summary>
+    internal string? SharedRoot => node.Own is null ? _workspace?.Root : null;
+
     /// <summary>How long it is kept without a connection.</summary>
     internal TimeSpan Lease { get; private set; }
 

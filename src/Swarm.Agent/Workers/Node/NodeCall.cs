@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Protocol.WorkerLink;
 
@@ -150,6 +151,12 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
     private async Task<Collected> CollectAsync(Collect order)
     {
         Collected end = order.IsLast ? await Programs.EndAsync(order.HasSucceeded).WaitAsync(ending.Token) : new();
+        if (!order.IsLast && attempt.SharedRoot is { } root)
+        {
+            end.IsTorn = !RemoteWriters.TryScan(root);
+            return end;
+        }
+
         end.IsTorn = attempt.Outputs is { } outputs
             && !await outputs.SendAsync(order, files => pipe.SendAsync(new Report { Files = files }), ending.Token);
         return end;

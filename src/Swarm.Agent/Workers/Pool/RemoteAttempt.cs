@@ -145,7 +145,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     }
 
     public async Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken) =>
-        IsShared || !(await CollectAsync(() => new Order { Collect = new() }, cancellationToken)).IsTorn;
+        !(await CollectAsync(() => new Order { Collect = new() }, cancellationToken)).IsTorn;
 
     public Task StopWaitingAsync()
     {

@@ -1,0 +1,51 @@
+namespace Swarm.Plugins.Batch;
+
+/// <summary>
+/// The lines with which a job lists the files that its node is writing, in the loop of <see cref="SuspensionLog"/>.
+/// The agent cannot see them, and must not take a half-written file for a checkpoint.
+/// </summary>
+internal static class WriterScan
+{
+    /// <summary>
+    /// The list in the job's folder, with a path on each line. Its time is that of the scan's start. A file that is
+    /// open for appending is not listed.
+    /// </summary>
+    internal const string List = "writing";
+
+    /// <summary>The suffix of the mark that the program has exited by itself, so that its files are complete.</summary>
+    internal const string Exited = ".exited";
+
+    /// <summary>
+    /// The suffix of the mark that a signal has ended the first process, and that the others have ended too. Its time
+    /// is that of the signal.
+    /// </summary>
+    internal const string Stopped = ".stopped";
+
+    /// <summary>The line with which <see cref="JobSignals"/> records a stop signal.</summary>
+    internal const string OnSignal = """[ -z "$swarm_list" ] || true >>"$swarm_list.signal" """;
+
+    /// <summary>The lines that define <c>swarm_scan</c>. They come before the loop.</summary>
+    /// <remarks>A scan after the signal would miss the files whose writers that has killed.</remarks>
+    internal static string Define(ActivityContext context) => context.Spec.Checkpoint is null
+        ? "swarm_scan() { :; }\n"
+        : $$"""
+            swarm_list=$swarm_marks/{{List}}$swarm_element
+            swarm_scan() (
+              [ ! -e "$swarm_list.signal" ] && true >"$swarm_list.time" || exit
+              find /proc/[0-9]*/fd -perm -u+w -lname {{JobScript.Quote($"*/{Path.GetFileName(context.Folder)}/*")}} \
+                -printf '%h %f %l\n' | while read -r folder number path; do
+                { read -r _; read -r _ flags; } <"${folder}info/$number" && [ $((flags & 02000)) = 0 ] &&
+                  printf '%s\n' "$path"
+              done >"$swarm_list.new"
+              touch -r "$swarm_list.time" "$swarm_list.new" && mv -f "$swarm_list.new" "$swarm_list"
+            )
+
+            """;
+
+    /// <summary>The lines after the program.</summary>
+    internal static string AtEnd(ActivityContext context) => context.Spec.Checkpoint is null ? "" : $$"""
+        if [ $code -le {{JobSignals.ExitCodeBase}} ]; then true >"$swarm_list{{Exited}}"
+        else cp -p "$swarm_list.signal" "$swarm_list{{Stopped}}"; fi 2>/dev/null
+
+        """;
+}
