@@ -13,7 +13,7 @@ public sealed partial class Activity
     /// <exception cref="StepException">It has failed or was canceled, or so has one that it depends on.</exception>
     /// <exception cref="SwarmException">The steps are invalid, or no agent is reachable.</exception>
     public Task WaitAsync(CancellationToken cancellationToken = default) =>
-        StepReader.WaitAsync(this, _ => Task.FromResult(true), cancellationToken);
+        StepReader.WaitAsync(this, StepReader.Wanted.End, _ => Task.FromResult(true), cancellationToken);
 
     /// <summary>
     /// Cancels it unless it has ended, and skips the steps that depend on it. The campaign can still complete.

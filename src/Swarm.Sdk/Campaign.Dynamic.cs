@@ -171,9 +171,15 @@ public sealed partial class Campaign
     {
         List<CampaignProblem> problems = [];
         ActivitySpec[] activities = BlockFreezer.FreezeAll(this, problems, []);
-        if (StaysAtSite || KeptAtSite.Count > 0)
+        if (KeptAtSite.Count > 0)
         {
-            // A sub-campaign has no settings that could carry the marks.
+            problems.Add(new(
+                null, "a sub-campaign cannot carry KeepAtSite", "call that in the campaign that expands it"));
+        }
+
+        if (StaysAtSite)
+        {
+            // A sub-campaign has no settings.
             activities = [.. activities.Select(activity => activity with { StaysAtSite = true })];
         }
 

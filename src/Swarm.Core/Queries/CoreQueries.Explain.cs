@@ -1,5 +1,4 @@
 using Swarm.Core.Local.Scheduling;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.Views;

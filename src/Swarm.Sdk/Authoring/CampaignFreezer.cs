@@ -64,6 +64,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
         new BodyCheck(carried, _problems).Run(
             activities, name => before?.TryFind(name, out int index) == true ? before.Activities[index] : null);
         activities = open is null || _problems.Count > 0 ? activities : OpenDraft.Declare(activities, carried);
+        activities = open?.KeepAfterRead(activities) ?? activities;
         DataRef[] marks = before is not null ? []
             : [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
         marks = urls is null ? marks : [.. marks.Select(mark => urls.Resolve(mark, null))];

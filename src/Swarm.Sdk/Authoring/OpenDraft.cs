@@ -15,6 +15,9 @@ internal sealed class OpenDraft
     private string _settings = "";
     private int _parts;
 
+    // The first step whose kept result the program has asked for.
+    private string? _keptRead;
+
     internal OpenDraft(Campaign campaign, CampaignId id)
     {
         (_campaign, Id) = (campaign, id);
@@ -67,6 +70,26 @@ internal sealed class OpenDraft
 #pragma warning disable VSTHRD002 // Nothing in it needs that thread.
     internal FrozenCampaign Freeze(SwarmClient client) => FreezeAsync(client).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
+
+    /// <summary>Notes that the program reads the values or files of some activities.</summary>
+    internal void NoteRead(IEnumerable<string> activities) =>
+        _keptRead ??= activities.FirstOrDefault(name => KeptData.IsKept(Graph!, new DataRef.Output(name, "")));
+
+    /// <summary>Makes steps stay at the site once the program has read kept data, which it may put into them.</summary>
+    internal ActivitySpec[] KeepAfterRead(ActivitySpec[] activities)
+    {
+        if (_keptRead is null)
+        {
+            return activities;
+        }
+
+        string read = Printable.Of(_keptRead, 60);
+        Problems.AddRange(activities.Where(SiteReferences.AreIn).Select(activity => new CampaignProblem(
+            activity.Name,
+            $"it names a site, but the program has read the result of '{read}', which is kept at this one",
+            $"call ReleaseFromSite() on '{read}' if that result may leave")));
+        return Array.ConvertAll(activities, activity => activity with { StaysAtSite = true });
+    }
 
     /// <summary>The campaign with a further part.</summary>
     /// <exception cref="CampaignInvalidException">That is invalid.</exception>

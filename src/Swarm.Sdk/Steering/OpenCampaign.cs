@@ -62,7 +62,7 @@ internal sealed class OpenCampaign
 
     /// <summary>Sends the steps so far, and waits for some activities.</summary>
     /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
-    internal Task<T> WaitAsync<T>(Func<Waiter<T>> create, CancellationToken cancellationToken)
+    internal Task<T> WaitAsync<T>(Func<Waiter<T>> create, bool readsResult, CancellationToken cancellationToken)
     {
         Waiter<T> waiter;
         lock (_campaign.Gate)
@@ -83,6 +83,8 @@ internal sealed class OpenCampaign
                     $"'{Printable.Of(only, 60)}' is a hook of the campaign's end, which comes after the program's. "
                     + "Call 'await campaign.DispatchAsync()' before you wait for it.");
             }
+
+            _draft.NoteRead(readsResult ? waiter.Activities : []);
         }
 
         Ends.Add(waiter);

@@ -10,6 +10,14 @@ namespace Swarm.Sdk.Steering;
 /// <param name="output">The output.</param>
 internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Output output)
 {
+    /// <summary>What the program waits for.</summary>
+    internal enum Wanted
+    {
+        End,
+        Files,
+        Value,
+    }
+
     /// <summary>A folder for the files that are downloaded.</summary>
     internal string Folder => open is null ? Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName())
         : AwaitedFiles.FolderFor(run.Id, SeenFiles.KeyOf(output, withContent: true));
@@ -21,13 +29,15 @@ internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Ou
 
     /// <summary>Waits until a step has completed, and then reads something. A failure is that of the task.</summary>
     internal static Task<T> WaitAsync<T>(
-        Activity step, Func<OpenCampaign?, Task<T>> read, CancellationToken cancellationToken, bool isForValue = false)
+        Activity step, Wanted wanted, Func<OpenCampaign?, Task<T>> read, CancellationToken cancellationToken)
     {
+        bool isForValue = wanted == Wanted.Value;
         try
         {
             return step.Campaign.OpenFor(step.Name) is { } open
                 ? open.WaitAsync<T>(
                     () => new(step.Name, ActivitiesOf(step), () => read(open)) { IsForValue = isForValue },
+                    readsResult: wanted != Wanted.End,
                     cancellationToken)
                 : WaitInDispatchedAsync();
         }
@@ -50,7 +60,7 @@ internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Ou
     /// <summary>The same for an output.</summary>
     internal static Task<T> ReadAsync<T>(Output output, Func<StepReader, Task<T>> read, CancellationToken token) =>
         output.Owner is { } step && ActivitiesOf(step) is [var only] && only == step.Name
-            ? WaitAsync(step, open => read(new(step.Campaign.LatestRun!, open, output.Reference)), token)
+            ? WaitAsync(step, Wanted.Files, open => read(new(step.Campaign.LatestRun!, open, output.Reference)), token)
             : Task.FromException<T>(new SwarmException(
                 ErrorCode.CampaignInvalid,
                 $"'{Printable.Of($"{output.Reference}")}' is not the output of one step. Inside a function, read its "

@@ -6,7 +6,6 @@ using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
 using Swarm.Protocol;

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Staging.Inputs;

@@ -1,7 +1,6 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Staging.Outputs;

@@ -12,7 +12,10 @@ internal sealed class FutureReader(
     private const int MaxFetches = 8;
 
     internal static Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken) => StepReader.WaitAsync(
-        future.Activity, open => ReadAsync<T>(future, open, cancellationToken), cancellationToken, isForValue: true);
+        future.Activity,
+        StepReader.Wanted.Value,
+        open => ReadAsync<T>(future, open, cancellationToken),
+        cancellationToken);
 
     private static async Task<T> ReadAsync<T>(Future future, OpenCampaign? open, CancellationToken cancellationToken)
     {

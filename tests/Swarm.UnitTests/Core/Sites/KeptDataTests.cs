@@ -1,4 +1,3 @@
-using Swarm.Core.Local.Sites;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk;
@@ -201,9 +200,37 @@ public sealed class KeptDataTests
     [Fact]
     public void A_sub_campaign_does_not_lose_its_marks()
     {
-        _campaign.KeepAtSite("scope://raw").Noop("read").Reads("scope://raw");
-
+        _campaign.StayAtSite().Noop("read").Reads("scope://raw");
         Assert.Matches("(?i)stays_?at_?site", _campaign.ToSubCampaign());
+
+        _campaign.KeepAtSite("scope://raw");
+        Assert.Contains(
+            "in the campaign that expands it",
+            Assert.Throws<CampaignInvalidException>(() => _campaign.ToSubCampaign()).Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_steps_stay_that_a_program_adds_after_it_has_read_kept_data(bool isReleased)
+    {
+        Activity summary = _campaign.KeepAtSite("scope://raw").Noop("summary").Reads("scope://raw");
+        if (isReleased)
+        {
+            summary.ReleaseFromSite();
+        }
+
+        OpenDraft draft = new(_campaign, CampaignId.New());
+        await draft.FreezeAsync(null);
+
+        draft.NoteRead(["summary"]);
+        _campaign.Noop("next");
+        Assert.Equal(!isReleased, (await draft.FreezeAsync(null)).Graph.Latest.Single().StaysAtSite);
+
+        _campaign.Noop("far").On("site:hpc");
+        Exception? refusal = await Record.ExceptionAsync(() => draft.FreezeAsync(null));
+        Assert.Equal(isReleased, refusal is null);
+        Assert.True(isReleased || refusal!.Message.Contains("ReleaseFromSite() on 'summary'"));
     }
 
     private static CampaignGraph Grow(CampaignGraph graph, string generator, string item)

@@ -1,17 +1,17 @@
-namespace Swarm.Core.Local.Sites;
+namespace Swarm.Model;
 
 /// <summary>
 /// Follows a campaign's marks of what stays at its site to the activities that would take it away indirectly. It is
 /// stricter than the replicated rule, which compares only an activity's own references, so it is applied before a
 /// delegation is proposed and again before its inputs are offered.
 /// </summary>
-public static class KeptData
+internal static class KeptData
 {
     private const string TransferPlugin = "transfer";
     private const int MaxCopyPaths = 256;
 
     /// <summary>Why an activity may not go to another site; null if no mark leads to it.</summary>
-    public static string? GetRefusalReason(CampaignGraph graph, ActivitySpec activity)
+    internal static string? GetRefusalReason(CampaignGraph graph, ActivitySpec activity)
     {
         DataRef[] marks = [.. MarksOf(graph)];
         foreach (ActivitySpec generator in GeneratorsOf(graph, activity))
@@ -43,11 +43,11 @@ public static class KeptData
     }
 
     /// <summary>Whether a reference names kept data, or a copy or result that the campaign makes of it.</summary>
-    public static bool IsKept(CampaignGraph graph, DataRef data) =>
+    internal static bool IsKept(CampaignGraph graph, DataRef data) =>
         FindMark(graph, [.. MarksOf(graph)], AsReadHere(graph, data)) is not null;
 
     /// <summary>Whether an activity that may go to another site reads, or may come to read, an output.</summary>
-    public static bool MayLeave(CampaignGraph graph, ActivitySpec producer)
+    internal static bool MayLeave(CampaignGraph graph, ActivitySpec producer)
     {
         DataRef output = new DataRef.Output(producer.Name, "");
         if (graph.Settings.StaysAtSite || IsKept(graph, output))
@@ -63,7 +63,7 @@ public static class KeptData
     }
 
     /// <summary>The kept paths at this site's agents, and those of their copies: below a root, or absolute.</summary>
-    public static IReadOnlyList<string> PathsOf(CampaignGraph graph)
+    internal static IReadOnlyList<string> PathsOf(CampaignGraph graph)
     {
         DataRef[] marks = [.. MarksOf(graph)];
         string[] copies =
@@ -86,7 +86,7 @@ public static class KeptData
     /// The paths whose data reaches an activity through other activities. Only their holders know whether they are
     /// links to kept data.
     /// </summary>
-    public static IReadOnlyList<DataRef.At> IndirectSourcesOf(CampaignGraph graph, ActivitySpec activity) =>
+    internal static IReadOnlyList<DataRef.At> IndirectSourcesOf(CampaignGraph graph, ActivitySpec activity) =>
     [
         .. Reach(graph, CarriedBy(graph, activity)).OfType<DataRef.Output>()
             .Select(output => Find(graph, output.Activity)).OfType<ActivitySpec>()
@@ -96,7 +96,7 @@ public static class KeptData
     ];
 
     /// <summary>The activity, marked to stay at the site if it may handle anything that is kept here.</summary>
-    public static ActivitySpec Marked(CampaignGraph graph, ActivitySpec activity)
+    internal static ActivitySpec Marked(CampaignGraph graph, ActivitySpec activity)
     {
         // Only staging finds out whether a path is a link to kept data.
         bool hasMarks = graph.Settings.KeptAtSite.Count > 0;
