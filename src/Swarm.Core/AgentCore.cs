@@ -123,6 +123,12 @@ public sealed class AgentCore
     /// <summary>Whether it has replayed the entries that the log had when this process started.</summary>
     public bool IsCaughtUp => _isCaughtUp;
 
+    /// <summary>Whether the log is of an older release, whose rules the swarm has not left yet.</summary>
+    public bool AwaitsActivation => _state.Views.IsFounded && _upgrader.AwaitsActivation;
+
+    /// <summary>Whether this process is a member, under rules that it works with.</summary>
+    public bool IsWorking => Self != default && _state.View.Has(Self) && !_upgrader.AwaitsActivation;
+
     /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
         _dataRequests.IsWaiting || _scheduler.IsActive(_now) || _overlay.Membership.IsPending
@@ -340,6 +346,11 @@ public sealed class AgentCore
         }
 
         _upgrader.Work(_membership.Key, _now, outbox);
+        if (_upgrader.AwaitsActivation)
+        {
+            return;
+        }
+
         _overlay.Work(_now, outbox);
         _workers.Offer(_membership.Key, _now, outbox);
         _runs.StartWhatFits(_membership.Key, _now, outbox);

@@ -3,35 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Model;
 
-// Progress notes, and the explanations of waits.
+// Progress notes, and the waits that they name.
 internal static partial class OlderTexts
 {
     private const string Lease = "unreachable, waiting until ";
     private const string ClaimMark = "publishing ";
-
-    // The sentences of an explanation, in order of precedence. The group of a pattern is the subject.
-    private static readonly (Func<Regex> Pattern, WaitKind Kind)[] s_reasons =
-    [
-        (SuspendedWorkers, WaitKind.SuspendedWorkers),
-        (AbsentAgent, WaitKind.AbsentAgent),
-        (EvictedAgent, WaitKind.EvictedAgent),
-        (NoAgent, WaitKind.CapableAgent),
-        (UnlinkedSite, WaitKind.UnlinkedSite),
-        (UnreachableSite, WaitKind.UnreachableSite),
-        (UsedQuota, WaitKind.SiteQuota),
-        (RefusingSite, WaitKind.RefusingSite),
-        (BusySite, WaitKind.Site),
-        (NoQuorum, WaitKind.Quorum),
-        (FailingGroup, WaitKind.WorkerGroup),
-        (NoPilot, WaitKind.Pilot),
-        (RetryDelay, WaitKind.Retry),
-        (FullLimit, WaitKind.Limit),
-        (SilentAgent, WaitKind.SilentAgent),
-        (DrainingAgent, WaitKind.DrainingAgent),
-        (NoWorker, WaitKind.Worker),
-        (Ahead, WaitKind.Queue),
-        (BusyAgents, WaitKind.Cores),
-    ];
 
     /// <summary>The facts of a progress note.</summary>
     internal static StatusFacts OfNote(string note)
@@ -57,40 +33,6 @@ internal static partial class OlderTexts
 
     /// <summary>A note without the digest of such a claim.</summary>
     internal static string WithoutClaim(string note) => note.Split($"; {ClaimMark}")[0];
-
-    /// <summary>What one sentence of an explanation says that an activity waits for; null if it is no wait.</summary>
-    internal static Wait? OfReason(string reason)
-    {
-        foreach ((Func<Regex> pattern, WaitKind kind) in s_reasons)
-        {
-            if (pattern().Match(reason) is { Success: true } match)
-            {
-                return new Wait(kind, match.Groups["name"].Value);
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>The facts of the reason for which some activities of a campaign make no progress.</summary>
-    internal static StatusFacts OfStall(string reason)
-    {
-        if (!Has(reason, Lease))
-        {
-            return s_read with
-            {
-                Wait = Starts(reason.Split(": ", 2)[^1], "suspended as ") ? new Wait(WaitKind.Suspension)
-                    : OutageIn(reason) ?? OfReason(reason),
-            };
-        }
-
-        Match at = LeaseHolder().Match(reason);
-        return s_read with
-        {
-            Wait = new Wait(WaitKind.Lease, at.Groups["name"].Value) { UntilMicros = DeadlineIn(reason) },
-            Worker = at.Groups["worker"].Success ? WorkerIn(reason.Split("; last: ", 2)[^1]) ?? "" : null,
-        };
-    }
 
     /// <summary>Whether the problem of a worker group is that its job is suspended.</summary>
     internal static bool IsSuspension(string problem) => Has(problem, "the batch system has suspended job");
@@ -141,64 +83,4 @@ internal static partial class OlderTexts
 
     [GeneratedRegex(@"it waited \S+ for (.{1,200}?) \(\.WaitsUpTo")]
     private static partial Regex Expiry();
-
-    [GeneratedRegex("^at (?<worker>a worker of )?(?<name>.{1,200}?): unreachable, waiting until ")]
-    private static partial Regex LeaseHolder();
-
-    [GeneratedRegex(@"^(?:at (?<name>\S+), )?.*the batch system has suspended job")]
-    private static partial Regex SuspendedWorkers();
-
-    [GeneratedRegex("^no current member can run it while agent '(?<name>[^']+)' is away")]
-    private static partial Regex AbsentAgent();
-
-    [GeneratedRegex("^no current member can run it since agent '(?<name>[^']+)' was evicted")]
-    private static partial Regex EvictedAgent();
-
-    [GeneratedRegex("no current member can run it")]
-    private static partial Regex NoAgent();
-
-    [GeneratedRegex(@"no site '(?<name>[\w-]+)' is linked|go to site (?<name>[\w-]+): it has removed the link")]
-    private static partial Regex UnlinkedSite();
-
-    [GeneratedRegex(@"(?:go to site |(?:^|; )site )(?<name>[\w-]+).*(?: is unreachable|it has not been reached yet)")]
-    private static partial Regex UnreachableSite();
-
-    [GeneratedRegex(@"go to site (?<name>[\w-]+) .*its hourly quota is used up|^at site:(?<name>\S+): the quota of ")]
-    private static partial Regex UsedQuota();
-
-    [GeneratedRegex(@"it cannot go to site (?<name>[\w-]+)")]
-    private static partial Regex RefusingSite();
-
-    [GeneratedRegex(@"it could go to site (?<name>[\w-]+)")]
-    private static partial Regex BusySite();
-
-    [GeneratedRegex("has no quorum")]
-    private static partial Regex NoQuorum();
-
-    [GeneratedRegex(@"^(?:at (?<name>\S+), )?.*' gets no nodes: ")]
-    private static partial Regex FailingGroup();
-
-    [GeneratedRegex(@"it waits for a pilot(?: of (?<name>[^\s:]+))?")]
-    private static partial Regex NoPilot();
-
-    [GeneratedRegex(" is (?:retried|tried again) in ")]
-    private static partial Regex RetryDelay();
-
-    [GeneratedRegex("it waits for the limit(?: '(?<name>[^']*)')?")]
-    private static partial Regex FullLimit();
-
-    [GeneratedRegex(@"^(?<name>[^\s,]+).*has been silent for")]
-    private static partial Regex SilentAgent();
-
-    [GeneratedRegex(@"^(?<name>\S+) is draining;")]
-    private static partial Regex DrainingAgent();
-
-    [GeneratedRegex(@"it waits for a worker(?: of (?<name>\S+))?")]
-    private static partial Regex NoWorker();
-
-    [GeneratedRegex("ahead of it (?:are |in the queue)")]
-    private static partial Regex Ahead();
-
-    [GeneratedRegex("busy or about to start it")]
-    private static partial Regex BusyAgents();
 }

@@ -4,12 +4,12 @@ using System.Text.RegularExpressions;
 namespace Swarm.Model;
 
 /// <summary>
-/// The one adapter from sentences to <see cref="StatusFacts"/>. It reads what has no facts: the logs, snapshots,
-/// agents and workers of releases before 0.5.0, every entry before protocol 24, and the messages of external plugins.
+/// The one adapter from sentences to <see cref="StatusFacts"/>. It reads what has no facts: the entries, snapshots and
+/// run records before protocol 24, and the messages of external plugins.
 /// </summary>
 /// <remarks>
 /// The texts here are those of 0.4.0, and never change. Replay depends on the exit code, the worker and the covered
-/// note. An agent that runs beside older ones has to write these texts too, which tests check.
+/// note.
 /// </remarks>
 internal static partial class OlderTexts
 {
@@ -50,15 +50,9 @@ internal static partial class OlderTexts
         };
     }
 
-    /// <summary>The cause that a keeper or a worker has sent or, for 0, the one that its message names.</summary>
+    /// <summary>The cause that a keeper has sent or, for 0, the one that its message names.</summary>
     internal static StatusCause CauseOr(int sent, ErrorCode code, string message) =>
         sent != 0 ? (StatusCause)sent : CauseOf(code, message, message);
-
-    /// <summary>The activity that the root cause of a campaign names; null for none.</summary>
-    internal static string? ActivityIn(string rootCause) => First(RootCause(), rootCause);
-
-    /// <summary>The campaign that a health finding about work names; null for none.</summary>
-    internal static string? CampaignIn(string finding) => First(NamedCampaign(), finding);
 
     private static StatusFacts OfWarnings(StatusFacts facts, string warnings)
     {
@@ -159,10 +153,4 @@ internal static partial class OlderTexts
 
     [GeneratedRegex("' did not produce '|' does not exist|^the input is not available")]
     private static partial Regex MissingInput();
-
-    [GeneratedRegex("^'(.*?)' failed: ")]
-    private static partial Regex RootCause();
-
-    [GeneratedRegex(@" \(([\w.-]+)\)(?: and [0-9]+ more)?: ")]
-    private static partial Regex NamedCampaign();
 }

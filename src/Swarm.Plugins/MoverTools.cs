@@ -12,9 +12,6 @@ public sealed record MoverTools(IProcessRunner Processes, TimeSpan StallTimeout,
     /// </summary>
     public string TemporaryFolder { get; init; } = Path.GetTempPath();
 
-    /// <summary>Whether the swarm lets work wait for a busy server, so that a mover need not hold its cores.</summary>
-    internal Func<bool>? CanWorkWait { get; init; }
-
     /// <summary>Whether every user's programs run in a sandbox, which hides the account's credentials.</summary>
     internal bool SandboxesAll { get; init; }
 

@@ -20,6 +20,9 @@ public static class WireProtocol
     /// <summary>The metadata key of the <c>CallerProof</c> that authenticates a caller on a Unix socket.</summary>
     public const string CallerMetadata = "swarm-user-bin";
 
+    /// <summary>The metadata with which a client names its release, such as <c>0.6</c>.</summary>
+    internal const string VersionMetadata = "swarm-version";
+
     /// <summary>The trailer with which a starting agent says that a call may be repeated at any agent.</summary>
     internal const string StartingTrailer = "swarm-starting";
 

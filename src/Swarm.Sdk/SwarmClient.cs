@@ -6,7 +6,6 @@ using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
 using CampaignSummary = Swarm.Sdk.Views.CampaignSummary;
-using Feature = Swarm.Protocol.Feature;
 using LinkTraffic = Swarm.Sdk.Views.LinkTraffic;
 using PluginEntry = Swarm.Sdk.Views.PluginEntry;
 
@@ -24,9 +23,7 @@ public sealed class SwarmClient : IDisposable
 {
     private readonly FailoverConnection _link;
 
-    internal SwarmClient(
-        IReadOnlyList<AgentAddress> addresses, TimeProvider time, IReadOnlyList<Feature>? features = null) =>
-        _link = new FailoverConnection(addresses, time, new FeatureCheck(features ?? Feature.All));
+    internal SwarmClient(IReadOnlyList<AgentAddress> addresses, TimeProvider time) => _link = new(addresses, time);
 
     /// <summary>The address of the agent in use, as the user wrote it.</summary>
     public string Agent => _link.Name;
@@ -73,7 +70,6 @@ public sealed class SwarmClient : IDisposable
     {
         FrozenCampaign frozen = await campaign.FreezeAsync(this, cancellationToken).ConfigureAwait(false);
         frozen = await Campaign.WithResumeAsync(frozen, this, cancellationToken).ConfigureAwait(false);
-        frozen = await StepLabels.FitAsync(frozen, this, cancellationToken).ConfigureAwait(false);
         return await PlanAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
     }
 
@@ -296,6 +292,15 @@ public sealed class SwarmClient : IDisposable
     internal async Task<IReadOnlyList<CollectedGarbage>> CollectAsync(
         bool dryRun, string upload, CancellationToken cancellationToken)
     {
+        // An agent of 0.5.0 would skip the digest, and collect all garbage.
+        if (upload.Length > 0 && await _link.BriefStatusAsync(cancellationToken).ConfigureAwait(false)
+            is { Version: ['0', '.', '5', '.', ..] } previous)
+        {
+            throw new SwarmException(
+                Model.ErrorCode.PeerRefused,
+                $"Agent {Printable.Of(previous.Agent)} runs version 0.5, which cannot remove an upload. Upgrade it.");
+        }
+
         string order = $"{(dryRun ? "gc dry-run" : "gc")} {upload}".TrimEnd();
         CollectGarbageReply reply = await _link.CallAsync(
             (c, r, o) => c.CollectGarbageAsync(r, o),
@@ -571,20 +576,13 @@ public sealed class SwarmClient : IDisposable
             await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        Feature[] needed = _link.Features.UsedBy(frozen.Graph);
-        if (frozen.Files.Count > 0 || frozen.Bytes.Length > CampaignBytes.MaxInline)
-        {
-            // The submission checks them too, but only after the uploads.
-            await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
-        }
-
         await new FileUploader(_link).PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
         request.ShellVariables.Add(ShellVariables());
         try
         {
             SubmitReply reply = await _link.CallAsync(
-                (c, r, o) => c.SubmitAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
+                (c, r, o) => c.SubmitAsync(r, o), request, cancellationToken).ConfigureAwait(false);
             return reply.Warnings;
         }
         catch (SwarmException lost) when (
@@ -609,11 +607,9 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Plans an encoded campaign.</summary>
     internal async Task<CampaignPlan> PlanAsync(ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)
     {
-        Feature[] needed = _link.Features.UsedBy(campaign);
-        await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(campaign, cancellationToken).ConfigureAwait(false);
         return CampaignMapper.Of(
-            await _link.CallAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
+            await _link.CallAsync((c, r, o) => c.PlanAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false));
     }
 

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text.Json;
 
 namespace Swarm.Tests;
 
@@ -9,13 +8,6 @@ internal static class ReleasedFixture
 {
     /// <summary>The folders of the releases, oldest first.</summary>
     internal static IReadOnlyList<string> Releases { get; } = ["v1", "v2", "v3", "v4", "v5"];
-
-    /// <summary>The gRPC calls of the first released SDK, in order.</summary>
-    internal static IReadOnlyList<Call> Calls =>
-    [
-        .. File.ReadLines(PathOf("v1", "requests.jsonl"))
-            .Select(line => JsonSerializer.Deserialize<Call>(line, JsonSerializerOptions.Web)!),
-    ];
 
     /// <summary>Unpacks a release's state folder <c>alpha</c>, and the files that were kept with it.</summary>
     internal static void ExtractTo(string release, string folder)
@@ -26,7 +18,4 @@ internal static class ReleasedFixture
 
     internal static string PathOf(string release, string file) =>
         Path.Combine(AppContext.BaseDirectory, release, file);
-
-    /// <summary>One call: its route, its request messages and the status code that it ended with.</summary>
-    internal sealed record Call(string Method, byte[][] Messages, int Status);
 }

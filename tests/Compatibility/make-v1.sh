@@ -41,11 +41,6 @@ started+=("$(cat "$state/broker/nats.pid")")
 start beta --join "$(sed -n 's/.*is ready at \([^,]*\),.*/\1/p' alpha.log)" --secret-file "$state/swarm.secret"
 until_true shows '"member"' agent list
 
-# The calls of the released SDK, through a proxy that records them.
-/usr/bin/python3 "$here/record_requests.py" "$home/proxy.sock" "$XDG_RUNTIME_DIR/swarm/alpha.sock" "$home/requests.jsonl" &
-started+=($!)
-until_true test -S proxy.sock
-SWARM_AGENT=$home/proxy.sock
 swarm campaign plan campaign.cs -- completed
 run completed
 run every-method || true
@@ -67,11 +62,10 @@ swarm overlay show
 swarm plugin list
 swarm agent drain
 swarm agent drain --resume
-SWARM_AGENT=alpha
 
 run canceled &
 until_true shows '"running"' activity show canceled/sleeps
-SWARM_AGENT=$home/proxy.sock swarm campaign cancel canceled
+swarm campaign cancel canceled
 wait $! || true
 swarm agent stop beta
 until_true shows '"left"' agent list
@@ -97,4 +91,3 @@ tar -czf "$out/state.tar.gz" --owner=0 --group=0 --numeric-owner --exclude='*.ke
   --exclude=authority --exclude='nats.*' --exclude=port --exclude='*.pid' --exclude=work --exclude=runs \
   expected alpha.recording -C state alpha
 if gzip -dc "$out/state.tar.gz" | grep -aq 'PRIVATE KEY'; then echo "the fixture holds a private key" >&2; exit 1; fi
-cp requests.jsonl "$out/"

@@ -34,7 +34,7 @@ internal sealed class AdviserRunner(
         {
             (QueueSnapshot? queue, long micros) = await reader.QueryAsync(
                 (core, now) => (
-                    core.Queries.View.Has(core.Self) && core.Queries.AppliedSequence >= reported
+                    core.IsWorking && core.Queries.AppliedSequence >= reported
                         ? core.Queries.Policy.DescribeQueue(options.Id, now) : null,
                     core.Queries.EstimateBrokerMicros(now)),
                 cancellationToken);

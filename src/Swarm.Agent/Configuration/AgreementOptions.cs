@@ -36,8 +36,8 @@ public sealed record AgreementOptions
 
     /// <summary>
     /// The highest protocol version that this agent offers. The swarm activates a version as soon as all agents offer
-    /// it, and older releases can then no longer join. Set the active version here to keep a downgrade possible.
-    /// Default: the highest of this release.
+    /// it, and the previous release can then no longer join. Set the active version here to keep a downgrade
+    /// possible. Default: the highest of this release.
     /// </summary>
     public int MaxProtocol { get; init; } = ProtocolVersion.Latest;
 
@@ -56,16 +56,12 @@ public sealed record AgreementOptions
     internal SwarmRules Rules => new(Mode, Checked("seats", Seats, 1, SwarmRules.MaxSeats))
     {
         Depth = Checked("depth", Depth, 1, SwarmRules.MaxDepth),
-        Limits = ReplayLimits.Default with { LossWaitMicros = CheckedLossWait },
+        Limits = ReplayLimits.Default with { LossWaitMicros = Checked("lossWait", LossWait, leastSeconds: 1) },
     };
 
-    internal int Protocol => Checked("maxProtocol", MaxProtocol, ProtocolVersion.Oldest, ProtocolVersion.Latest);
+    internal int Protocol => Checked("maxProtocol", MaxProtocol, ProtocolVersion.Previous, ProtocolVersion.Latest);
 
     internal long DeadAfterMicros => Checked("deadAfter", DeadAfter, leastSeconds: 1.5);
-
-    private long CheckedLossWait => Checked("lossWait", LossWait, leastSeconds: 1) is var micros
-        && (micros == ReplayLimits.Original.LossWaitMicros || Protocol >= ProtocolVersion.FoundingLimits) ? micros
-        : throw Invalid("'agreement.lossWait' needs protocol 5: remove it, or raise 'agreement.maxProtocol'");
 
     /// <summary>The first configuration error, naming its key.</summary>
     internal IEnumerable<string> GetProblems()

@@ -31,7 +31,7 @@ internal sealed class ControlAuthenticator(
         if (call.IsLocal()
             || check.TryAuthenticate(call, PrincipalKind.User, out CertificateVerdict? caller, out string? refusal))
         {
-            return null;
+            return ClientVersions.Refuse(call);
         }
 
         // The rejection of a certificate, such as a revoked or expired one, names its own remedy.

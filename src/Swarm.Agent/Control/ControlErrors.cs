@@ -24,8 +24,8 @@ internal static class ControlErrors
     {
         RpcException refusal = ToGrpc(new SwarmException(
             ErrorCode.NotReady,
-            "the agent is starting and has not read the log yet: try again soon. 'swarm pool status' shows whether the "
-            + "log is available"));
+            "the agent is starting and has not read the log yet, or is upgrading it: try again soon. 'swarm status' "
+            + "shows what it waits for"));
         refusal.Trailers.Add(WireProtocol.StartingTrailer, "1");
         return refusal;
     }

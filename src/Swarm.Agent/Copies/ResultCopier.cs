@@ -248,7 +248,7 @@ internal sealed class ResultCopier(
 
     // Only a member has read the whole log.
     private static (long Epoch, int Copies) StateOf(AgentCore core) =>
-        core.Self != default && core.Queries.View.Has(core.Self)
+        core.IsWorking
             ? (core.Queries.View.Epoch, core.Queries.Copies) : default;
 
     private Task<List<CopySet>> BuildAsync(RunOrder order, ActivityOutcome outcome) => builder.BuildAsync(

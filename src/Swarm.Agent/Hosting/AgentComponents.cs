@@ -167,11 +167,6 @@ internal static class AgentComponents
             provider.Time(),
             provider.Logger<DiskContentStore>()))
         .AddSingleton(options.Fabric)
-        .AddSingleton(provider =>
-        {
-            ProtocolRange protocols = provider.Get<PeerIdentity>().Protocols;
-            return new ManifestFormat(() => protocols.Active);
-        })
         .AddSingleton<DataFabric>()
         .AddSingleton<StagingServices>()
         .AddSingleton<CopyFinder>()
@@ -231,7 +226,6 @@ internal static class AgentComponents
         .AddSingleton<SiteImporter>()
         .AddSingleton<SiteContent>()
         .AddLazy<ISiteContent, SiteContent>()
-        .AddLazy<ManifestFormat, ManifestFormat>()
         .AddSingleton<IHostedRuns, HostedRuns>()
         .AddSingleton<SiteContext>()
         .AddSingleton<SiteDialer>()

@@ -44,11 +44,9 @@ internal sealed class AgentRestart(
     internal async Task RequestAsync(CancellationToken cancellationToken)
     {
         const string Drain = "run 'swarm agent drain', and restart it when it is idle";
-        (bool isIdle, bool hasLeases) = await reader.QueryAsync(
-            (core, _) => (core.Queries.IsIdle, core.Queries.Protocol >= ProtocolVersion.Leases), cancellationToken);
+        bool isIdle = await reader.QueryAsync((core, _) => core.Queries.IsIdle, cancellationToken);
         string? error = program is null || options.Shift.Lasts is not null
                 ? "it is a pilot, the agent of --local, or has shift.lasts; stop it and start another"
-            : !isIdle && !hasLeases ? $"its work would be lost before protocol {ProtocolVersion.Leases}; {Drain}"
             : !isIdle && keepers.HasFailed ? $"its programs have no keeper (see its log); {Drain}"
             : await program.GetRestartErrorAsync(options, cancellationToken);
         if (error is null && await FindUnadoptableAsync(cancellationToken) is { } lost)
@@ -86,9 +84,7 @@ internal sealed class AgentRestart(
     internal async Task AnnounceAsync()
     {
         CancellationToken none = CancellationToken.None;
-        bool hasLeases = await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Leases, none);
-        OperatorCommand command = hasLeases ? OperatorCommand.Restart : OperatorCommand.Leave;
-        await mailbox.PostAsync(new AgentInput.Operator(command), none);
+        await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Restart), none);
         await reader.WaitAsync(core => core.HasLeft, s_leaveTimeout, none);
         await reader.WaitAsync(core => !core.Queries.NeedsVoteOf(core.Self), s_voteTimeout, none);
     }

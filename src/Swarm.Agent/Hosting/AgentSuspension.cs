@@ -35,8 +35,7 @@ internal sealed class AgentSuspension(
         ShutdownRequest? stop = lifetime.Request;
         if (program is null || (stop is null && !program.IsTerminated) || options.Shift.Lasts is not null
             || !core.IsRunning
-            || !runner.Unfinished.Any(run => stop is null ? run.OutlastsHost : run.Scope.Spec.StartsOnce)
-            || await reader.QueryAsync((state, _) => state.Queries.Protocol < ProtocolVersion.Leases, none))
+            || !runner.Unfinished.Any(run => stop is null ? run.OutlastsHost : run.Scope.Spec.StartsOnce))
         {
             return;
         }

@@ -36,7 +36,7 @@ internal sealed record CoreSample
             [.. queries.Campaigns.Select(id => queries.Find(id)!).Where(one => !one.State.IsFinal())];
         return new CoreSample
         {
-            IsMember = core.Self != default && queries.View.Has(core.Self),
+            IsMember = core.IsWorking,
             IsDraining = core.IsDraining,
             AppliedSequence = (long)queries.AppliedSequence,
             Members = queries.View.Members.Count,

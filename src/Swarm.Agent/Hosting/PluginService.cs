@@ -27,7 +27,6 @@ internal sealed class PluginService(
     Keepers keepers,
     RunRecords attempts,
     PluginCatalog plugins,
-    Lazy<ManifestFormat> format,
     TimeProvider time,
     ILogger<PluginService> logger) : IHostedService
 {
@@ -69,7 +68,6 @@ internal sealed class PluginService(
         MoverTools tools = new(processes, options.Fabric.StallTimeout, time)
         {
             TemporaryFolder = folders.Scratch,
-            CanWorkWait = () => format.Value.HasWaits,
             SandboxesAll = options.Execution.Sandbox == SandboxUse.Always,
         };
         _movers = new MoverCatalog(await OfferedMovers.OfAsync(options.Movers, tools, cancellationToken));

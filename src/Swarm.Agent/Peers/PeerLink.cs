@@ -211,7 +211,7 @@ internal sealed class PeerLink : IAsyncDisposable
         for (LinkConnection? next = first; next is not null;)
         {
             await using LinkConnection connection = next;
-            PathInUse path = new(connection.Path, connection.ServesHops, Ping);
+            PathInUse path = new(connection.Path, takesForwarded: true, Ping);
             _lossMonitor = path.Way == _lastWay ? _lossMonitor : new TcpLossMonitor();
             _lossMonitor.Reset();
             _pings.Reset();

@@ -126,7 +126,7 @@ internal sealed class RecoveryGossip(
         long recovery = directory.Current.RecoveredMicros;
         if (retired.Agent != options.Name && _recoveryKnownTo.GetValueOrDefault(retired.Agent) < recovery)
         {
-            await CallAsync(Connect, LinkIfUnawareAsync, cancellationToken);
+            await CallAsync(Connect, NoteAsync, cancellationToken);
         }
 
         // The call itself carries the news, because the replica may be unable to call back.
@@ -135,14 +135,10 @@ internal sealed class RecoveryGossip(
             Recovery = directory.Current,
         };
 
-        // An agent before 0.4.0 ignores that. A link announces this agent's address, which it then asks.
-        async Task LinkIfUnawareAsync(PeerConnection replica, PeerWelcome welcome)
+        Task NoteAsync(PeerConnection _, PeerWelcome welcome)
         {
             _recoveryKnownTo[retired.Agent] = welcome.Replicas?.RecoveredMicros ?? 0;
-            if (_recoveryKnownTo[retired.Agent] < recovery)
-            {
-                await using LinkConnection link = await replica.LinkAsync(cancellationToken);
-            }
+            return Task.CompletedTask;
         }
     }
 

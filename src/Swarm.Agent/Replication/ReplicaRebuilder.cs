@@ -45,7 +45,7 @@ internal sealed class ReplicaRebuilder(
             }
 
             Member[] members = await reader.QueryAsync(
-                (core, _) => core.Queries.Protocol < ProtocolVersion.RebuiltReplicas ? [] : core.Queries.View.Members
+                (core, _) => !core.IsWorking ? [] : core.Queries.View.Members
                     .Where(one => one.Agent != identity.Self && directory.Current.HasReplica(one.Agent.Text)).ToArray(),
                 cancellationToken);
             foreach (Member member in members.Where(IsDue))

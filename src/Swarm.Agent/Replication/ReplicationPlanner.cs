@@ -48,7 +48,7 @@ internal sealed class ReplicationPlanner(
             }
 
             Member[] members = await reader.QueryAsync(
-                (core, _) => core.Self != default && core.Queries.View.Has(core.Self)
+                (core, _) => core.IsWorking
                     ? core.Queries.View.Members.OrderBy(one => one.Key.Incarnation.Sequence).ToArray() : [],
                 cancellationToken);
             pause = members.Select(one => one.Key).SequenceEqual(known.Select(one => one.Key)) ? pause : default;

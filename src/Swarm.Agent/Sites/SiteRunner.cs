@@ -66,7 +66,7 @@ internal sealed class SiteRunner(SiteContext context, SiteSessions sessions, Sit
     private (string Own, (SiteLink Link, bool IsGateway, bool IsTurn)[] Links) Read(AgentCore core)
     {
         long turn = context.Time.GetUtcNow().ToUnixTimeMilliseconds() * 1000 / TurnMicros;
-        return (core.Queries.Sites.Name, !SiteLog.IsMember(core) ? [] :
+        return (core.Queries.Sites.Name, !core.IsWorking ? [] :
         [
             .. core.Queries.Sites.Links.Select(link => (link, link.IsServedBy(core.Self),
                 link is { Dials: true, State: not LinkState.Connected }

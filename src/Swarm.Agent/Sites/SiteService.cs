@@ -168,7 +168,7 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
     {
         string site = SiteOf(context);
         return agent.Log.QueryAsync(
-            core => SiteLog.IsMember(core)
+            core => core.IsWorking
                 ? (core.Queries.Sites.Find(site),
                     core.Queries.Sites.Invitations.FirstOrDefault(one => one.Site == site),
                     Math.Max(core.Queries.BrokerMicros, agent.Time.GetUtcNow().ToUnixTimeMilliseconds() * 1000))

@@ -73,10 +73,10 @@ internal sealed class SummaryExchange(SiteContext context, SiteReader reader)
     /// <summary>Appends the other site's summary if this agent claims the link with it, or if it is due.</summary>
     internal async Task AppendAsync(bool isClaim, CancellationToken cancellationToken)
     {
-        (SiteLink link, long now, int protocol, bool isBusy) = await context.Log.QueryAsync(
+        (SiteLink link, long now, bool isBusy) = await context.Log.QueryAsync(
             reader.Link,
-            (core, link, micros) => (link, micros, core.Queries.Protocol,
-                core.Queries.Sites.HasReadyWork || core.Queries.Sites.DelegatedTo(link).Count > 0),
+            (core, link, micros) =>
+                (link, micros, core.Queries.Sites.HasReadyWork || core.Queries.Sites.DelegatedTo(link).Count > 0),
             cancellationToken);
         if (now >= _nextMicros.Trust && Interlocked.Exchange(ref _trust, null) is { } list
             && SiteAuthority.UpdateOf(link.Site, link.Trust, list) is { } update)
@@ -85,8 +85,7 @@ internal sealed class SummaryExchange(SiteContext context, SiteReader reader)
             await context.Log.AppendAsync(update, cancellationToken);
         }
 
-        V1.SiteOffer offer = protocol >= ProtocolVersion.ContinuedDelegations
-            ? _offer! : SiteCodec.Write(SiteCodec.Read(_offer!).AsKnownIn(protocol));
+        V1.SiteOffer offer = _offer!;
         bool isNew = (isClaim || now >= _nextMicros.Offer) && !offer.Equals(SiteCodec.Write(link.Offer));
         long quiet = now - link.HeardMicros;
         if (isClaim || isNew || quiet >= (isBusy ? BusyReportMicros : IdleReportMicros)

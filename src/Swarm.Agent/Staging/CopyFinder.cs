@@ -15,20 +15,17 @@ internal sealed class CopyFinder(
     // A drain or a stop must not wait for a large archive.
     private static readonly TimeSpan s_soleCopiesTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A survey of the other members that are not suspected; null while some may be too old for it.</summary>
-    internal async Task<HolderSurvey?> BeginSurveyAsync(CancellationToken cancellationToken)
-    {
-        Member[]? others = await reader.QueryAsync(
-            (core, now) => core.Queries.Protocol < ProtocolVersion.LostOutputs ? null : core.Queries.View.Members
+    /// <summary>A survey of the other members that are not suspected.</summary>
+    internal async Task<HolderSurvey> BeginSurveyAsync(CancellationToken cancellationToken) => new(
+        await reader.QueryAsync(
+            (core, now) => core.Queries.View.Members
                 .Where(one => one.Agent != self.Agent && !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
-            cancellationToken);
-        return others is null ? null : new HolderSurvey(others, peers);
-    }
+            cancellationToken),
+        peers);
 
     /// <summary>
     /// The holders of an activity's files among this agent and their producer, or among all members for a file that
-    /// neither has or that <paramref name="hasCopies"/>. A producer that cannot be asked, because of its
-    /// version, is believed.
+    /// neither has or that <paramref name="hasCopies"/>.
     /// </summary>
     internal async Task<ILookup<Digest, AgentId>> LocateAsync(
         IEnumerable<Digest> files, AgentId producer, bool hasCopies, CancellationToken cancellationToken)
@@ -49,15 +46,14 @@ internal sealed class CopyFinder(
 
         IEnumerable<AgentId> HoldersOf(Digest digest) =>
         [
-            .. survey?.HoldersOf(digest) ?? (producer == self.Agent ? [] : [producer]),
+            .. survey?.HoldersOf(digest) ?? [],
             .. here.Contains(digest) ? [self.Agent] : Array.Empty<AgentId>(),
         ];
     }
 
-    /// <summary>The blobs that no running agent holds; none while some members may be too old to say.</summary>
+    /// <summary>The blobs that no running agent holds.</summary>
     internal async Task<Digest[]> FindMissingAsync(IReadOnlyCollection<Digest> files, CancellationToken token) =>
-        await BeginSurveyAsync(token) is null ? []
-        : [.. files.Except((await LocateAsync(files, self.Agent, hasCopies: false, token)).Select(held => held.Key))];
+        [.. files.Except((await LocateAsync(files, self.Agent, hasCopies: false, token)).Select(held => held.Key))];
 
     /// <summary>Says which results that this agent made or keeps no other holds; empty if it is alone.</summary>
     internal async Task<string> DescribeSoleCopiesAsync(CancellationToken cancellationToken)

@@ -39,7 +39,6 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly Lazy<ISiteContent> _sites;
     private readonly AgentMailbox _mailbox;
     private readonly MoverCatalog _movers;
-    private readonly ManifestFormat _format;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly RealPathGuard _guard;
@@ -71,7 +70,6 @@ internal sealed class DataFabric : IAsyncDisposable
         AgentMailbox mailbox,
         ICoreReader reader,
         MoverCatalog movers,
-        ManifestFormat format,
         TimeProvider time,
         ILogger<DataFabric> logger)
     {
@@ -81,7 +79,6 @@ internal sealed class DataFabric : IAsyncDisposable
         _sites = sites;
         _mailbox = mailbox;
         _movers = movers;
-        _format = format;
         _time = time;
         _logger = logger;
         _guard = new RealPathGuard(store.Folders.Root, facts.Capabilities.Allow);
@@ -104,7 +101,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _fetcher = new ContentFetcher(
             store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _published, _search, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
-        Servers = new KnownServers(store.Folders, () => format.HasWaits, time);
+        Servers = new KnownServers(store.Folders, time);
         _sources = new SourceAgents(reader);
         _remote = new RemoteFetcher(store, movers, logger, Traffic, Servers, _stopping.Token);
         _ftp = new FtpReferences(reader);
@@ -562,11 +559,11 @@ internal sealed class DataFabric : IAsyncDisposable
     {
         ILookup<bool, FoundFile> found = readable.Files.ToLookup(one => one.Stat.IsFile);
         IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. found[true]], _stopping.Token);
-        byte[] list = FolderList.Encode(_format.ForActiveProtocol(
+        byte[] list = FolderList.Encode(
         [
             .. WriteOrder.Ranked([.. files.Zip(found[true].Select(file => file.Stat.WrittenNanos))]),
             .. found[false].Select(folder => OutputFile.EmptyDirectory(folder.RelativePath)),
-        ]));
+        ]);
         Digest digest = await _store.ImportAsync(list, _stopping.Token);
         return Offer(digest, list.Length) with { OmittedFiles = readable.Omitted };
     }

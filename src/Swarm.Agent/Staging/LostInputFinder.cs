@@ -18,11 +18,7 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
     internal async Task<IReadOnlyList<LostOutput>?> FindAsync(
         RunOrder order, int missed, CancellationToken cancellationToken)
     {
-        if (await copies.BeginSurveyAsync(cancellationToken) is not { } survey)
-        {
-            return null;
-        }
-
+        HolderSurvey survey = await copies.BeginSurveyAsync(cancellationToken);
         LossSearch search = new(order, missed);
         HashSet<AgentId> silent = [];
         while (await NextAsync() is { Count: > 0 } level)

@@ -11,7 +11,7 @@ namespace Swarm.Agent.Staging;
 
 /// <summary>The components that take content from the store into workspaces, and from there to destinations.</summary>
 internal sealed class StagingServices(
-    DataFabric fabric, MoverCatalog movers, ManifestFormat format, TimeProvider time, ILogger<DataFabric> logger)
+    DataFabric fabric, MoverCatalog movers, TimeProvider time, ILogger<DataFabric> logger)
 {
     private readonly SharedModes _modes = new();
 
@@ -22,15 +22,12 @@ internal sealed class StagingServices(
 
     internal ResultCache Cache { get; } = new(fabric.Store, fabric.Outside, time, logger);
 
-    internal OutputCollector Collector { get; } = new(fabric.Store, format, fabric.Guard, time);
+    internal OutputCollector Collector { get; } = new(fabric.Store, fabric.Guard, time);
 
     internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic, fabric.Servers, fabric.Owners);
 
     /// <summary>The results that wait for a server or for disk space.</summary>
     internal WaitingResults Waiting { get; } = new(time);
-
-    /// <inheritdoc cref="ManifestFormat.HasWaits"/>
-    internal bool HasWaits => format.HasWaits;
 
     internal OutputPublisher Publisher { get; } =
         new(fabric.Store, new(fabric.Access, fabric.Guard, fabric.Owners, fabric.Colleagues), fabric.Owners);

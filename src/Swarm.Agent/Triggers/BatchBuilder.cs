@@ -10,14 +10,14 @@ namespace Swarm.Agent.Triggers;
 /// <param name="folder">The real path of its folder.</param>
 /// <param name="pending">The sets that have not fired.</param>
 /// <param name="writers">Tells which of them are still being written.</param>
-/// <param name="digests">Hashes the files; null if the swarm's protocol has no versions.</param>
+/// <param name="digests">Hashes the files.</param>
 /// <param name="time">The clock.</param>
 internal sealed class BatchBuilder(
     TriggerDefinition trigger,
     string folder,
     PendingSets pending,
     Writers writers,
-    FileDigestCache? digests,
+    FileDigestCache digests,
     TimeProvider time)
 {
     // With the definition, the paths must fit into one log entry.
@@ -121,7 +121,7 @@ internal sealed class BatchBuilder(
         TriggerFile[] files = [.. one.Set.Files];
         try
         {
-            for (int i = 0; digests is not null && i < files.Length; i++)
+            for (int i = 0; i < files.Length; i++)
             {
                 FoundFile[] found = [.. LocalFiles.Walk(RefPath.Join(folder, files[i].Path))];
                 IReadOnlyList<OutputFile> content = await digests.DescribeAsync(found, cancellationToken);

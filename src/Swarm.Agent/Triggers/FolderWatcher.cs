@@ -90,7 +90,7 @@ internal sealed class FolderWatcher(
 
     /// <summary>The files to fire after a refresh, oldest first; empty if none are due.</summary>
     internal async Task<TriggerFile[]> NextAsync(
-        TriggerDefinition trigger, CampaignGraph template, bool namesVersions, CancellationToken cancellationToken)
+        TriggerDefinition trigger, CampaignGraph template, CancellationToken cancellationToken)
     {
         if (_pending is null)
         {
@@ -98,7 +98,7 @@ internal sealed class FolderWatcher(
         }
 
         Writers writers = new(_finder!.Folder, Events, _mayBeShared ??= FileSystemOf(_finder.Folder).MayBeShared);
-        return await new BatchBuilder(trigger, _finder.Folder, _pending, writers, namesVersions ? digests : null, time)
+        return await new BatchBuilder(trigger, _finder.Folder, _pending, writers, digests, time)
             .BuildAsync(template, cancellationToken);
     }
 

@@ -142,10 +142,10 @@ internal sealed class TriggerDriver(
         }
 
         MemberView view = core.Queries.View;
-        bool mayFire = view.Has(core.Self) && core.Queries.Triggers.GetRefusalReason(trigger, now) is null;
+        bool mayFire = core.IsWorking && core.Queries.Triggers.GetRefusalReason(trigger, now) is null;
         int rank = Math.Clamp(view.IndexOf(core.Self.Agent), 0, MaxRank);
         long dueMicros = core.Queries.EstimateBrokerMicros(now) - (rank * RankMicros);
-        return new Turn(trigger, mayFire, dueMicros, core.Queries.Protocol >= ProtocolVersion.DataSetTriggers);
+        return new Turn(trigger, mayFire, dueMicros);
     }
 
     private async Task<(bool HasFired, string? Problem)> TryFireAsync(Turn turn, CancellationToken cancellationToken)
@@ -161,7 +161,7 @@ internal sealed class TriggerDriver(
         else
         {
             Task<TriggerFile[]> next = Task.Run(
-                () => watcher.NextAsync(trigger.Definition, TemplateOf(trigger), turn.NamesVersions, cancellationToken),
+                () => watcher.NextAsync(trigger.Definition, TemplateOf(trigger), cancellationToken),
                 cancellationToken);
             firing = firing with { Files = await next.WaitAsync(cancellationToken) };
         }
@@ -217,5 +217,5 @@ internal sealed class TriggerDriver(
     }
 
     /// <summary>The trigger now, whether this agent may fire it, and up to which time of a schedule.</summary>
-    private sealed record Turn(TriggerRecord Trigger, bool MayFire, long DueMicros, bool NamesVersions);
+    private sealed record Turn(TriggerRecord Trigger, bool MayFire, long DueMicros);
 }

@@ -85,7 +85,7 @@ internal sealed class TriggerRunner(
     private static string KeyOf(TriggerRecord trigger) => $"{trigger.Origin.Digest}.{trigger.Origin.Micros}";
 
     // Null until this process is a member: before that, it may not have read the whole log.
-    private TriggerRecord[]? Own(AgentCore core) => core.Self == default || !core.Queries.View.Has(core.Self) ? null
+    private TriggerRecord[]? Own(AgentCore core) => !core.IsWorking ? null
         : [.. core.Queries.Triggers.All.Where(one => one.Terms.Folder is not { } at || at.Place.Agent == options.Name)];
 
     private FolderWatcher? WatcherOf(TriggerRecord trigger) => trigger.Terms.Folder is not { } folder ? null : new(

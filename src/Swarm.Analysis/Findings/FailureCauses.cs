@@ -8,7 +8,7 @@ public static class FailureCauses
     /// <summary>The activities of each cause, in the order of the first one.</summary>
     public static IEnumerable<ActivitySummary[]> Group(IReadOnlyList<ActivitySummary> failed)
     {
-        // An agent of 0.2.0 names no steps.
+        // An activity of a stored campaign may have no step.
         ActivityKinds kinds = new(
             failed.Count,
             i => (failed[i].Name, failed[i].Plugin),

@@ -168,7 +168,5 @@ internal static class RevokeCommand
         : swarm is null ? throw new SwarmException(
             ErrorCode.PeerUnreachable,
             "Nothing was revoked: --keep-enrolled needs a running agent of this release. Name one with --agent.")
-        : swarm.AgentKeys.Count == 0 ? throw new SwarmException(
-            ErrorCode.PeerRefused, "Nothing was revoked: older agents ignore --keep-enrolled. Upgrade every agent.")
         : swarm.AgentKeys.Where(agent => agent.Key != options.NameOrSerial).ToDictionary();
 }

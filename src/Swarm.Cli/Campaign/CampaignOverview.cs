@@ -118,7 +118,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     /// <summary>One row for each step.</summary>
     internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
     {
-        // An agent of 0.2.0 names no steps.
+        // An activity of a stored campaign may have no step.
         ActivityKinds kinds = new(
             activities.Count,
             i => (activities[i].Name, activities[i].Plugin),

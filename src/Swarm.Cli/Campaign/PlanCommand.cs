@@ -130,7 +130,6 @@ internal static class PlanCommand
             context.Terminal.Warn(campaign.Warnings);
         }
 
-        campaign = await StepLabels.FitAsync(campaign, client, cancellationToken);
         CampaignPlan plan = await client.PlanAsync(campaign.Bytes, cancellationToken);
         context.Output.Write(PlanReports.Of(campaign.Graph.Name, plan));
         return plan.Problems.Count == 0 ? ExitCode.Done : ExitCode.NotFound;

@@ -107,7 +107,7 @@ internal static class AddCommand
         // The source is left out, because the record is stored again with every campaign of the trigger.
         LaunchRecord record = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) };
         FrozenCampaign template =
-            await LaunchRecorder.RecordAsync(new(graph, bytes, files), record, client, cancellationToken);
+            LaunchRecorder.With(new(graph, bytes, files), record);
         (TriggerStatus trigger, IReadOnlyList<string> warnings) =
             await client.Triggers.AddAsync(settings, template, isUpdate: options.Source is null, cancellationToken);
         context.Terminal.WriteMessage(notice.Bounds);

@@ -12,7 +12,8 @@ internal sealed class HttpRequester(
     private const int MaxRedirects = 5;
     private const int MaxTries = 6;
 
-    private TimeSpan LongestWait => TimeSpan.FromSeconds(tools.CanWorkWait?.Invoke() == true ? 15 : 600);
+    // After that the activity waits in the queue, where it holds no core.
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(15);
 
     /// <summary>Sends a request and returns once the response headers have arrived.</summary>
     /// <exception cref="SwarmException">The server is unreachable, or redirects too often.</exception>
@@ -159,7 +160,7 @@ internal sealed class HttpRequester(
         for (int tries = 0; ; tries++)
         {
             TimeSpan wait = backoff.Remaining(url);
-            if (tries == MaxTries || waited + wait > LongestWait)
+            if (tries == MaxTries || waited + wait > s_longestWait)
             {
                 throw new SwarmException(
                     ErrorCode.PeerUnreachable,

@@ -15,6 +15,8 @@ internal sealed class AgentChannel : IDisposable
     // The default of 64 KiB only grows where round trips are long; on a fast link it would throttle large transfers.
     private const int StreamWindowBytes = 4 << 20;
 
+    private static readonly string s_release = typeof(AgentChannel).Assembly.GetName().Version!.ToString(2);
+
     private readonly GrpcChannel _channel;
     private readonly ClientCallInterceptor _interceptor;
 
@@ -67,7 +69,11 @@ internal sealed class AgentChannel : IDisposable
         {
             // Given a bare handler, the channel manages connections itself and backs off for up to two minutes after
             // a failure, so a restarted agent would look unreachable. With an HttpClient every call tries to connect.
-            HttpClient = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan },
+            HttpClient = new HttpClient(handler)
+            {
+                Timeout = Timeout.InfiniteTimeSpan,
+                DefaultRequestHeaders = { { WireProtocol.VersionMetadata, s_release } },
+            },
             DisposeHttpClient = true,
             MaxReceiveMessageSize = GuardedMethod.MaxMessageBytes,
             CompressionProviders = [],

@@ -85,7 +85,7 @@ internal sealed class BatchFetch(FailoverConnection link)
         }
         catch (SwarmException)
         {
-            // An agent before 0.5 lacks the method.
+            // Each file is then fetched alone, which reports the cause.
             return [];
         }
     }

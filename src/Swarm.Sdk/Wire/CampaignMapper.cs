@@ -25,7 +25,7 @@ internal static class CampaignMapper
     {
         Warnings = [.. wire.Warnings],
         UnlistedWarnings = wire.UnlistedWarnings,
-        RootCauseActivity = wire.HasRootCauseActivity ? wire.RootCauseActivity : OlderTexts.ActivityIn(wire.RootCause),
+        RootCauseActivity = wire.HasRootCauseActivity ? wire.RootCauseActivity : null,
         Waits = [.. wire.Waits.Select(Of).Select(wait => wait.IsForProgram ? WithCommand(wait, wire) : wait)],
     };
 
@@ -42,7 +42,7 @@ internal static class CampaignMapper
     internal static Views.CampaignWait Of(Protocol.V1.CampaignWait wire) =>
         new(wire.Activity, wire.Count, wire.Reason, wire.Remedy)
         {
-            Facts = wire.Facts is null ? OlderTexts.OfStall(wire.Reason) : FactsCodec.Decode(wire.Facts),
+            Facts = FactsCodec.Decode(wire.Facts ?? new()),
         };
 
     internal static Views.ActivitySummary Of(Protocol.V1.ActivitySummary wire) => new(
@@ -60,8 +60,7 @@ internal static class CampaignMapper
         Logs = [.. wire.Logs],
         Step = wire.Step,
         Note = wire.Note,
-        Facts = wire.Facts is not null ? FactsCodec.Decode(wire.Facts) : Model.StatusFacts.OfActivity(
-            Of(wire.State), OlderTexts.OfMessage(Of(wire.Code), wire.Message), OlderTexts.OfNote(wire.Note)),
+        Facts = FactsCodec.Decode(wire.Facts ?? new()),
     };
 
     internal static ActivityReport Of(ActivityReply wire) => new(
@@ -109,11 +108,10 @@ internal static class CampaignMapper
     {
         Waits =
         [
-            .. from one in wire.Reasons.Index()
-               let wait = one.Index < wire.Waits.Count
-                   ? FactsCodec.Decode(wire.Waits[one.Index]) : OlderTexts.OfReason(one.Item)
+            .. from one in wire.Reasons.Zip(wire.Waits)
+               let wait = FactsCodec.Decode(one.Second)
                where wait is not null
-               select (wait, one.Item),
+               select (wait, one.First),
         ],
     };
 

@@ -30,7 +30,7 @@ internal static class EarlierRuns
         }
         catch (SwarmException)
         {
-            // An agent of release 0.1.0 cannot list them.
+            // They are only compared with this run.
             return [];
         }
     }

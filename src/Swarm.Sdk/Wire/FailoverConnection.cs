@@ -6,7 +6,6 @@ using Swarm.Protocol.V1;
 using ControlClient = Swarm.Protocol.V1.Control.ControlClient;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
-using Feature = Swarm.Protocol.Feature;
 
 namespace Swarm.Sdk.Wire;
 
@@ -31,14 +30,13 @@ internal sealed class FailoverConnection : IDisposable
     private int _current;
     private long _answeredAt = NoAnswer;
 
-    internal FailoverConnection(IReadOnlyList<AgentAddress> addresses, TimeProvider time, FeatureCheck features)
+    internal FailoverConnection(IReadOnlyList<AgentAddress> addresses, TimeProvider time)
     {
         _addresses = [.. addresses];
         _channels = new AgentChannel?[_addresses.Length];
         _uploadChannels = new AgentChannel?[_addresses.Length];
         _users = [.. _addresses.Select(address => new Lazy<UserIdentity?>(() => UserIdentity.Of(address)))];
         Time = time;
-        Features = features;
         LogReach = _addresses.Length > 1 ? new LogReachCheck(_addresses.Length, Client) : null;
     }
 
@@ -46,8 +44,6 @@ internal sealed class FailoverConnection : IDisposable
     internal LogReachCheck? LogReach { get; }
 
     internal TimeProvider Time { get; }
-
-    internal FeatureCheck Features { get; }
 
     internal FetchSlots Fetches { get; } = new();
 
@@ -84,18 +80,7 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         TimeSpan? limit,
         CancellationToken cancellationToken) =>
-        CallAsync(method, request, limit, [], ReportFallback, cancellationToken);
-
-    /// <summary>Makes a unary call to an agent that supports the given features.</summary>
-    /// <exception cref="SwarmException">
-    /// No agent is reachable, the call is refused, or a feature is missing.
-    /// </exception>
-    internal Task<TReply> CallAsync<TRequest, TReply>(
-        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
-        TRequest request,
-        Feature[] needed,
-        CancellationToken cancellationToken) =>
-        CallAsync(method, request, s_callTimeout, needed, ReportFallback, cancellationToken);
+        CallAsync(method, request, limit, ReportFallback, cancellationToken);
 
     /// <summary>Makes a unary call that must not fall back to another user's campaign.</summary>
     /// <exception cref="SwarmException">No agent is reachable, the call is refused, or it fell back.</exception>
@@ -104,7 +89,7 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         CancellationToken cancellationToken) =>
         CallAsync(
-            method, request, s_callTimeout, [], clause => throw CampaignFallback.RefusalOf(clause), cancellationToken);
+            method, request, s_callTimeout, clause => throw CampaignFallback.RefusalOf(clause), cancellationToken);
 
     /// <summary>
     /// Does work at the agent in use, whose index it is given, and repeats it at another if that one is unreachable or
@@ -146,17 +131,7 @@ internal sealed class FailoverConnection : IDisposable
     internal Task<T> WaitAsync<T>(int agent, Task<T> answer) =>
         LogReach is null || answer.IsCompleted ? answer : LogReach.WaitAsync(agent, answer);
 
-    /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
-    /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
-    internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
-    {
-        if (needed.Length > 0)
-        {
-            FeatureCheck.Require(needed, await BriefStatusAsync(cancellationToken).ConfigureAwait(false));
-        }
-    }
-
-    /// <summary>The agent's version, protocol and features.</summary>
+    /// <summary>The agent's version and protocol.</summary>
     internal Task<AgentStatusReply> BriefStatusAsync(CancellationToken cancellationToken) =>
         CallAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest { Brief = true }, cancellationToken);
 
@@ -166,7 +141,7 @@ internal sealed class FailoverConnection : IDisposable
     {
         try
         {
-            // A status call would make an older agent query the broker's clock.
+            // Unlike a status call, this one is refused by an agent that is starting.
             ListCampaignsRequest small = new() { Limit = 1 };
             await CallAsync((c, r, o) => c.ListCampaignsAsync(r, o), small, cancellationToken).ConfigureAwait(false);
         }
@@ -184,10 +159,8 @@ internal sealed class FailoverConnection : IDisposable
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         int used = await PreferLogAsync(cancellationToken).ConfigureAwait(false);
-        ControlClient client = Client(used);
-        await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
         using AsyncServerStreamingCall<TReply> call =
-            method(client, request, new CallOptions(cancellationToken: cancellationToken));
+            method(Client(used), request, new CallOptions(cancellationToken: cancellationToken));
 
         // Waiting for the headers first would report a cancellation as a failure of the call.
         bool hasNext = await NextAsync().ConfigureAwait(false);
@@ -257,33 +230,18 @@ internal sealed class FailoverConnection : IDisposable
         deadline: limit is { } timeout ? AgentChannel.DeadlineIn(timeout) : null,
         cancellationToken: cancellationToken);
 
-    private static async Task RequireAsync(ControlClient agent, Feature[] needed, CancellationToken cancellationToken)
-    {
-        if (needed.Length > 0)
-        {
-            using AsyncUnaryCall<AgentStatusReply> status =
-                agent.AgentStatusAsync(new() { Brief = true }, Options(s_callTimeout, cancellationToken));
-            FeatureCheck.Require(needed, await status.ResponseAsync.ConfigureAwait(false));
-        }
-    }
-
     private Task<TReply> CallAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
         TimeSpan? limit,
-        Feature[] needed,
         Action<string> onFallback,
         CancellationToken cancellationToken)
     {
-        needed = [.. needed, .. Features.UsedByRequest(request!)];
         return WithFailoverAsync(AtAsync, cancellationToken);
 
         async Task<TReply> AtAsync(int agent)
         {
-            // Checked for each agent that is tried: during an upgrade the next one may be older.
-            ControlClient client = Client(agent);
-            await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
-            using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
+            using AsyncUnaryCall<TReply> call = method(Client(agent), request, Options(limit, cancellationToken));
             TReply reply = await WaitAsync(agent, call.ResponseAsync).ConfigureAwait(false);
             Volatile.Write(ref _answeredAt, Time.GetTimestamp());
             ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), onFallback);

@@ -47,8 +47,7 @@ internal sealed class HealthClient(FailoverConnection connection)
     internal static HealthReport.Finding Read(HealthFinding wire) =>
         new(wire.Check, wire.Subject, wire.What, wire.Remedy, wire.IsNote, wire.IsOfBacklog)
         {
-            Campaign = wire.HasCampaignId ? wire.CampaignId
-                : wire.Check == HealthFindings.Work ? OlderTexts.CampaignIn(wire.What) : null,
+            Campaign = wire.HasCampaignId ? wire.CampaignId : null,
         };
 
     internal static HealthReport.WorkerGroup Read(WorkerGroupStatus wire) => new(
@@ -82,16 +81,6 @@ internal sealed class HealthClient(FailoverConnection connection)
         };
     }
 
-    private async Task<SwarmHealthReply> CallAsync(SwarmHealthRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await connection
-                .CallAsync((c, r, o) => c.SwarmHealthAsync(r, o), request, cancellationToken).ConfigureAwait(false);
-        }
-        catch (SwarmException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
-        {
-            return new SwarmHealthReply();
-        }
-    }
+    private Task<SwarmHealthReply> CallAsync(SwarmHealthRequest request, CancellationToken cancellationToken) =>
+        connection.CallAsync((c, r, o) => c.SwarmHealthAsync(r, o), request, cancellationToken);
 }

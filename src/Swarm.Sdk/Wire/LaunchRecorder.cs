@@ -6,9 +6,6 @@ namespace Swarm.Sdk.Wire;
 /// <summary>Submits a campaign with the record of how it was started.</summary>
 internal static class LaunchRecorder
 {
-    // Every agent must keep the record when it writes a snapshot.
-    private const int NeededProtocol = 12;
-
     /// <summary>The record; null for a program without parameters that <c>swarm</c> did not start.</summary>
     internal static LaunchRecord? RecordOf(LaunchRequest launch, ParameterSet? parameters) =>
         launch.CommandLine.Length == 0 && parameters is null ? null : new()
@@ -22,7 +19,6 @@ internal static class LaunchRecorder
     internal static async Task<IReadOnlyList<string>> SubmitAsync(
         FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken)
     {
-        frozen = await StepLabels.FitAsync(frozen, client, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings = await SendAsync(frozen, client, cancellationToken).ConfigureAwait(false);
         DispatchRecord.Write(frozen);
         return warnings;
@@ -36,13 +32,11 @@ internal static class LaunchRecorder
             return await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false);
         }
 
-        bool canRecord = await CanRecordAsync(client, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await client.SubmitAsync(canRecord ? With(frozen, frozen.Launch) : frozen, cancellationToken)
-                .ConfigureAwait(false);
+            return await client.SubmitAsync(With(frozen, frozen.Launch), cancellationToken).ConfigureAwait(false);
         }
-        catch (SwarmException taken) when (taken.Code == ErrorCode.CampaignConflict && canRecord)
+        catch (SwarmException taken) when (taken.Code == ErrorCode.CampaignConflict)
         {
             // Another command line or a new comment does not make it another campaign, so the first record stays.
             LaunchRecord? first = await TryReadAsync(client, frozen.Graph.Id.Text, cancellationToken)
@@ -50,11 +44,6 @@ internal static class LaunchRecorder
             return await client.SubmitAsync(With(frozen, first), cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>A trigger's template with its record, if the swarm can store that. Its campaigns inherit it.</summary>
-    internal static async Task<FrozenCampaign> RecordAsync(
-        FrozenCampaign template, LaunchRecord launch, SwarmClient client, CancellationToken cancellationToken) =>
-        await CanRecordAsync(client, cancellationToken).ConfigureAwait(false) ? With(template, launch) : template;
 
     /// <summary>How a campaign was started; null if that was not recorded, or the caller may not read it.</summary>
     internal static async Task<LaunchRecord?> ReadAsync(
@@ -72,9 +61,6 @@ internal static class LaunchRecorder
         SwarmClient client, string campaign, CancellationToken cancellationToken) =>
         (await TryReadAsync(client, campaign, cancellationToken).ConfigureAwait(false))?.CommandLine ?? "";
 
-    private static async Task<bool> CanRecordAsync(SwarmClient client, CancellationToken cancellationToken) =>
-        (await client.Connection.BriefStatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol;
-
     private static async Task<LaunchRecord?> TryReadAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken)
     {
@@ -89,7 +75,8 @@ internal static class LaunchRecorder
         }
     }
 
-    private static FrozenCampaign With(FrozenCampaign frozen, LaunchRecord? launch)
+    /// <summary>A campaign with a record. The campaigns of a trigger inherit that of its template.</summary>
+    internal static FrozenCampaign With(FrozenCampaign frozen, LaunchRecord? launch)
     {
         CampaignGraph graph = frozen.Graph.WithLaunch(launch);
         return frozen with { Graph = graph, Bytes = CampaignBytes.Encode(graph) };

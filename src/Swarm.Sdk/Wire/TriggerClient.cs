@@ -24,19 +24,12 @@ internal sealed class TriggerClient(FailoverConnection connection)
             IsUpdate = isUpdate,
         };
         Digest digest = TriggerBytes.DigestOf(request.Definition.Span);
-        Feature[] needed =
-        [
-            .. connection.Features.UsedBy(template.Graph),
-            .. connection.Features.UsedByRequest(request),
-            .. connection.Features.UsedByRequest(TermsOf(settings)),
-        ];
         await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        await connection.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         await new FileUploader(connection).PutFilesAsync(template, cancellationToken).ConfigureAwait(false);
         request.Proof = connection.Prove(digest);
         request.Order = connection.ProveRequest($"{(isUpdate ? "update" : "add")}-trigger {digest}");
         V1.AddTriggerReply reply = await connection
-            .CallAsync((c, r, o) => c.AddTriggerAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
+            .CallAsync((c, r, o) => c.AddTriggerAsync(r, o), request, cancellationToken).ConfigureAwait(false);
         return (StatusOf(reply.Trigger), reply.Warnings);
     }
 

@@ -35,7 +35,7 @@ internal static class Upload
     }
 
     /// <summary>Asks the agent to keep content for a campaign without sending it.</summary>
-    /// <returns>Whether it has the content. An agent before 0.3.0 stores an empty file instead.</returns>
+    /// <returns>Whether it has the content.</returns>
     internal static async Task<bool> ConfirmAsync(
         AsyncClientStreamingCall<PutChunk, PutReply> call,
         Model.Digest digest,

@@ -15,26 +15,26 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         string state = swarm.Home.File("alpha");
         await IssueNewCertificateAsync(state, swarm.Home.File("issuer"));
 
-        // Held at the released protocol first, as in a rolling upgrade that may still be undone.
-        TestAgent alpha = await swarm.AddAsync("alpha", "--state", state, "--set", "agreement.maxProtocol=4");
+        // Held at the previous release's protocol first, as in a rolling upgrade that may still be undone.
+        TestAgent alpha = await swarm.AddAsync("alpha", "--state", state, "--set", "agreement.maxProtocol=24");
         CampaignJson resumed = await swarm.WaitForEndAsync("half-done", "alpha");
 
         Assert.Equal("Completed", resumed.State);
         Assert.Equal([1, 2, 1], ((string[])["first", "second", "third"]).Select(resumed.AttemptsOf));
         Assert.Equal("one\ntwo\nthree\n", await FetchAsync(swarm, "half-done/third/three.txt"));
         await AssertAsReleasedAsync(swarm);
-        Assert.DoesNotContain(alpha.Log, line => line.Contains("uses protocol", StringComparison.Ordinal));
+        Assert.DoesNotContain(alpha.Log, line => line.Contains("uses protocol 25", StringComparison.Ordinal));
 
         (await swarm.RunAsync("agent", "stop", "alpha")).AssertSuccess();
         await alpha.StartAsync("--state", state);
-        await alpha.WaitForLogAsync("the swarm uses protocol");
+        await alpha.WaitForLogAsync("the swarm uses protocol 25");
         await AssertAsReleasedAsync(swarm);
 
         (await swarm.RunAsync("agent", "stop", "alpha")).AssertSuccess();
-        alpha.Launch("--state", state, "--set", "agreement.maxProtocol=4");
+        alpha.Launch("--state", state, "--set", "agreement.maxProtocol=24");
         CommandResult refused = await alpha.WaitForExitAsync(TestHome.CommandTimeout);
         Assert.Equal(78, refused.ExitCode);
-        Assert.Contains("this agent supports only 4", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("this agent supports only 24", refused.Error, StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server", RequiresToolAttribute.ReplicatingNats)]

@@ -8,6 +8,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swarm.Agent.Control;
 using Grpc.Health.V1;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
@@ -183,8 +185,15 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_agent_advertises_every_feature_of_its_version() =>
-        Assert.Equal(Feature.All.Select(feature => feature.Name), (await Agent.StatusAsync()).Features);
+    public async Task A_client_before_the_previous_release_is_refused_with_the_remedy()
+    {
+        DefaultHttpContext older = new() { Request = { Headers = { ["swarm-version"] = "0.4" } } };
+        DefaultHttpContext previous = new() { Request = { Headers = { ["swarm-version"] = "0.5" } } };
+
+        Assert.Contains("Swarm 0.4, and the agent serves 0.5 and later", ClientVersions.Refuse(older)?.Detail);
+        Assert.Null(ClientVersions.Refuse(previous) ?? ClientVersions.Refuse(new DefaultHttpContext()));
+        Assert.Equal(60, (await Agent.StatusAsync()).Features.Distinct().Count());
+    }
 
     [RequiresTool("nats-server")]
     public async Task A_brief_status_has_the_features_and_does_not_query_the_broker()

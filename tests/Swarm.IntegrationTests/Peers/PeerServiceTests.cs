@@ -59,7 +59,7 @@ public sealed class PeerServiceTests : TlsTestBase
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         using PeerConnection connection = await ConnectAsync("bob", alice);
-        EnterRequest old = new() { Protocol = 0, Version = "0.0.9" };
+        EnterRequest old = new() { Protocol = 23, MaxProtocol = 23, Version = "0.0.9" };
 
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
             async () => await connection.Client.EnterAsync(old, cancellationToken: Ct));

@@ -55,18 +55,6 @@ public sealed class OutputKindsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Before_protocol_6_a_manifest_is_what_the_first_release_wrote()
-    {
-        _net.Protocol = ProtocolVersion.FoundingLimits;
-
-        OutputManifest made = await _alpha.Succeed(Orders.Single(
-            Sh("make", "mkdir -p d/empty; printf a > d/a; printf b > d/b; touch -d 2020-01-01 d/b", "d")));
-
-        OutputFile[] files = [new("d/a", 1, Digest.Of("a"u8), false), new("d/b", 1, Digest.Of("b"u8), false)];
-        Assert.Equal(files, made.Files);
-    }
-
-    [Fact]
     public async Task A_gather_gets_the_optional_outputs_that_were_written()
     {
         string[] samples = ["s1", "s2", "s3"];

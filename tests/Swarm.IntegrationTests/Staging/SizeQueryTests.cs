@@ -39,7 +39,6 @@ public sealed class SizeQueryTests : IAsyncLifetime
             mailbox,
             new NoCore(),
             MoverCatalog.None,
-            new ManifestFormat(() => ProtocolVersion.Oldest),
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);
         DataRequest query = new(1, null, (DataRef.At)DataRef.Parse(path), 0) { IsSizeOnly = true };

@@ -50,9 +50,6 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
     /// <summary>The rules of sites that are added from now on.</summary>
     internal AllowPolicy Allow { get; set; } = AllowPolicy.AllUsers;
 
-    /// <summary>The active protocol version.</summary>
-    internal int Protocol { get; set; } = ProtocolVersion.Latest;
-
     /// <summary>The GPUs of sites that are added from now on.</summary>
     internal GpuPool Gpus { get; set; } = GpuPool.OfHost(0);
 

@@ -64,7 +64,6 @@ internal sealed class TestSite : IAsyncDisposable
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
         MoverCatalog catalog =
             new([.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.ExtraMovers]);
-        ManifestFormat format = new(() => net.Protocol);
         Fabric = new DataFabric(
             fabric,
             new LocalAgentInfo(Agent, "127.0.0.1:1", capabilities with { Allow = net.Allow }),
@@ -75,13 +74,12 @@ internal sealed class TestSite : IAsyncDisposable
             Mailbox,
             new NoCore(),
             catalog,
-            format,
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);
 
         // There is no log from which to derive the owners of earlier files.
         DurableFile.Put(Path.Combine(Folders.Owners, "complete"), [], overwrite: true);
-        Staging = new StagingServices(Fabric, catalog, format, TimeProvider.System, NullLogger<DataFabric>.Instance);
+        Staging = new StagingServices(Fabric, catalog, TimeProvider.System, NullLogger<DataFabric>.Instance);
         Directory.CreateDirectory(Folders.Plugins);
         _plugins = new([.. BuiltInPlugins.All(), .. net.Plugins]);
         _plugins.Begin(new PluginSite
@@ -156,7 +154,9 @@ internal sealed class TestSite : IAsyncDisposable
         _ends[(order.Activity, order.Attempt)] = end;
         Runner.Start(order);
         ActivityOutcome outcome = await end.Task.WaitAsync(s_timeout);
-        OlderReaders.AssertAgree(outcome);
+
+        // A secret that is masked in the message must not stay in the facts.
+        Xunit.Assert.All(outcome.Facts.Output.Split('\n'), line => Xunit.Assert.Contains(line, outcome.Status.Text));
         return outcome;
     }
 

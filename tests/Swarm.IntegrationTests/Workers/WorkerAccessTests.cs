@@ -77,25 +77,18 @@ public sealed class WorkerAccessTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    public async Task A_worker_of_0_3_0_gets_no_container_whose_entry_point_it_would_skip()
+    public async Task A_worker_that_cannot_keep_its_runs_is_of_too_old_a_release()
     {
-        const string Image = "a://image.tar";
-        await using LendingAgent lender = await LendingAgent.StartAsync(
-            (_, options) => options with { Execution = options.Execution with { Containers = ["podman"] } });
-        File.WriteAllText(Path.Combine(lender.Agent.Options.Fabric.Root, "image.tar"), "never opened");
+        await using LendingAgent lender = await LendingAgent.StartAsync();
         WorkerToken token = WorkerToken.Read(await lender.NewTokenAsync());
         using var channel = new AgentDialer(token.Address, token, TcpDialer.Direct).Open();
         using var session = new Link.LinkClient(channel).Connect();
         await session.RequestStream.WriteAsync(
             new() { Hello = new() { Version = 1, Name = "w", Resources = new() { MilliCores = 1000 } } });
-        await session.RequestStream.WriteAsync(new() { Ready = new() });
 
-        CampaignId id = await lender.SubmitAsync(
-            Spec("shell", ["true"], "x", ("container", Image), ("container.entrypoint", "yes")).Reads(Image));
+        var refused = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(default));
 
-        Assert.Equal(ActivityState.Failed, (await lender.Agent.WaitForEndAsync(id)).State);
-        Protocol.V1.ShowCampaignRequest show = new() { Campaign = id.Text };
-        Assert.Contains("older than 0.4.0", $"{await lender.Agent.ShowAsync(show)}");
+        Assert.Contains("another version of Swarm", refused.Status.Detail);
     }
 
     [RequiresTool("nats-server")]
@@ -110,8 +103,10 @@ public sealed class WorkerAccessTests
         Link.LinkClient link = new(channel);
         string[] paths = ["view/link/evil", "view/../../../../../evil", "evil", ""];
         using var session = link.Connect();
-        await session.RequestStream.WriteAsync(
-            new() { Hello = new() { Version = 1, Name = "w", Resources = new() { MilliCores = 4000 } } });
+        await session.RequestStream.WriteAsync(new()
+        {
+            Hello = new() { Version = 1, KeepsRuns = true, Name = "w", Resources = new() { MilliCores = 4000 } },
+        });
         await session.RequestStream.WriteAsync(new() { Ready = new() });
         CampaignId id = await lender.SubmitAsync([.. paths.Select((_, i) => Sh($"a{i}", "echo right > x", "x"))]);
         int next = 0;

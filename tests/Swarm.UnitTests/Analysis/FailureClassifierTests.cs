@@ -30,7 +30,7 @@ public sealed class FailureClassifierTests
     [InlineData(3, "sample has no reads", "exit-code")]
     public void A_line_of_output_names_the_cause(int exitCode, string line, string rule)
     {
-        Diagnosis found = OlderAgent.Classify(
+        Diagnosis found = Reported.Failure(
             ErrorCode.ExitCode, $"exit code {exitCode}; stderr ends:\nstarting\n{line}\nworkspace kept on a: /data/w");
 
         Assert.Equal((rule, line, $"exit code {exitCode}"), (found.Rule.Id, found.Evidence, found.Status));
@@ -39,7 +39,7 @@ public sealed class FailureClassifierTests
     [Fact]
     public void The_cause_is_preferred_to_the_last_symptom()
     {
-        Diagnosis found = OlderAgent.Classify(
+        Diagnosis found = Reported.Failure(
             ErrorCode.ExitCode,
             "exit code 1; stderr ends:\nrun.sh: line 2: bwa: command not found\ncat: out.sam: No such file or "
             + "directory");
@@ -50,7 +50,7 @@ public sealed class FailureClassifierTests
     [Fact]
     public void A_warning_is_not_taken_for_the_cause()
     {
-        Diagnosis found = OlderAgent.Classify(
+        Diagnosis found = Reported.Failure(
             ErrorCode.ExitCode,
             "exit code 1; stderr ends:\nWARNING: cache: Permission denied\nTraceback (most recent call last):\n"
             + "  File \"a.py\", line 1\n    raise ValueError(x)\nValueError: negative count\ncleaning up");
@@ -61,7 +61,7 @@ public sealed class FailureClassifierTests
     [Fact]
     public void A_line_of_dashes_is_no_evidence() => Assert.Equal(
         "no route found",
-        OlderAgent.Classify(ErrorCode.ExitCode, "exit code 1; stderr ends:\nfirst\nno route found\n------").Evidence);
+        Reported.Failure(ErrorCode.ExitCode, "exit code 1; stderr ends:\nfirst\nno route found\n------").Evidence);
 
     [Fact]
     public void A_failed_launch_is_shown_by_its_hint_and_not_by_its_symptoms()
@@ -77,7 +77,7 @@ public sealed class FailureClassifierTests
     [Fact]
     public void The_code_decides_before_the_text()
     {
-        Diagnosis found = OlderAgent.Classify(
+        Diagnosis found = Reported.Failure(
             ErrorCode.TimedOut, "ran longer than its limit of 5 s; stderr ends:\nConnection refused");
 
         Assert.Equal(("time-limit", "ran longer than its limit of 5 s"), (found.Rule.Id, found.Evidence));
@@ -87,7 +87,7 @@ public sealed class FailureClassifierTests
     [InlineData(false, "killed")]
     [InlineData(true, "out-of-memory")]
     public void A_kill_near_the_memory_request_is_out_of_memory(bool isNearLimit, string rule) => Assert.Equal(
-        rule, OlderAgent.Classify(ErrorCode.Signal, "ended by signal 9 (SIGKILL)", isNearLimit).Rule.Id);
+        rule, Reported.Failure(ErrorCode.Signal, "ended by signal 9 (SIGKILL)", isNearLimit).Rule.Id);
 
     [Theory]
     [InlineData(StatusCause.WorkerLost, false, false)]
@@ -106,7 +106,7 @@ public sealed class FailureClassifierTests
         string[] messages = ["", "\n", " ends:", "; ends:\n", "signal 99999999999999", "exit code -1\n\n"];
 
         Assert.All(
-            Enum.GetValues<ErrorCode>().SelectMany(code => messages.Select(text => OlderAgent.Classify(code, text))),
+            Enum.GetValues<ErrorCode>().SelectMany(code => messages.Select(text => Reported.Failure(code, text))),
             found => Assert.NotEmpty(found.Rule.Advice));
     }
 

@@ -46,8 +46,8 @@ public sealed class OutageViewTests
         _campaign.Now = 600;
         CampaignTrace trace = _campaign.Trace(ActivityState.Running);
 
-        CampaignAnalysis analysis =
-            CampaignAnalyzer.Analyze(trace, new() { Waits = [OlderAgent.Waits("file", 2, ForFile, "x")] });
+        CampaignWait wait = Reported.Wait("file", 2, ForFile, "x", OlderTexts.OfNote(ForFile).Wait!);
+        CampaignAnalysis analysis = CampaignAnalyzer.Analyze(trace, new() { Waits = [wait] });
 
         Assert.Equal("3 activities: 2 waiting, 1 created. Found 1 warning.", analysis.Summary);
         Assert.Equal($"'file' and 1 more wait for agent 'scope', the first {Until}", analysis.Findings[0].Title);
@@ -61,15 +61,16 @@ public sealed class OutageViewTests
         _campaign.Begin(_campaign.Add("acquire"), "scope");
         int placed = _campaign.Mark(_campaign.Add("pub"), ActivityState.Queued);
         int orphan = _campaign.Mark(_campaign.Add("old"), ActivityState.Queued);
+        Wait lease = OlderTexts.OfNote($"unreachable, waiting {Until}").Wait! with { Subject = "scope" };
         AnalysisContext context = new()
         {
-            Waits = [OlderAgent.Waits("acquire", 1, $"at scope: unreachable, waiting {Until}", "start scope")],
+            Waits = [Reported.Wait("acquire", 1, $"at scope: unreachable, waiting {Until}", "start scope", lease)],
             Explanations = new Dictionary<int, Explanation>
             {
-                [placed] = OlderAgent.Explains(
-                    "no current member can run it while agent 'scope' is away: a: it is placed on 'scope'"),
-                [orphan] = OlderAgent.Explains(
-                    "no current member can run it since agent 'b' was evicted: a: it is placed on 'b'"),
+                [placed] = Reported.Explanation(
+                    "AbsentAgent|scope|no current member can run it while agent 'scope' is away"),
+                [orphan] = Reported.Explanation(
+                    "EvictedAgent|b|no current member can run it since agent 'b' was evicted: a: it is placed on 'b'"),
             },
         };
 

@@ -10,10 +10,10 @@ namespace Swarm.UnitTests.Analysis;
 public sealed class SiteFindingTests
 {
     private const string Hpc = "site:hpc";
-    private const string NoAgent = "no current member can run it: a: it has no plugin 'slurm'";
-    private const string Full = "it could go to site hpc, where 0 cores were free; site hpc was last heard 9 s ago";
-    private const string Removed = "it cannot go to site hpc: it has removed the link";
-    private const string TooLarge = "it cannot go to site hpc: its quota is 2 cores";
+    private const string NoAgent = "CapableAgent||no current member can run it: a: it has no plugin 'slurm'";
+    private const string Full = "Site|hpc|it could go to site hpc, where 0 cores were free";
+    private const string Removed = "UnlinkedSite|hpc|it cannot go to site hpc: it has removed the link";
+    private const string TooLarge = "RefusingSite|hpc|it cannot go to site hpc: its quota is 2 cores";
 
     private readonly ScriptedCampaign _campaign = new();
 
@@ -67,18 +67,18 @@ public sealed class SiteFindingTests
 
     [Theory]
     [InlineData("site-unlinked", Severity.Error, Removed)]
-    [InlineData("site-unlinked", Severity.Error, "no site 'hpc' is linked; 'swarm site list' shows the links")]
-    [InlineData("site-unreachable", Severity.Warning, NoAgent, Full + " and is unreachable")]
+    [InlineData("site-unlinked", Severity.Error, "UnlinkedSite|hpc|no site 'hpc' is linked")]
+    [InlineData("site-unreachable", Severity.Warning, NoAgent, "UnreachableSite|hpc|site hpc is unreachable")]
     [InlineData(
         "site-unreachable", Severity.Warning,
-        "it waits for an input at another site; site hpc was last heard 9 s ago and is unreachable")]
+        "UnreachableSite|hpc|it waits for an input at another site; site hpc was last heard 9 s ago and is unreachable")]
     [InlineData(
         "site-quota", Severity.Warning,
-        "it cannot go to site hpc before the next full hour: its hourly quota is used up")]
+        "SiteQuota|hpc|it cannot go to site hpc before the next full hour: its hourly quota is used up")]
     [InlineData("site-refuses", Severity.Error, TooLarge)]
     [InlineData("no-capable-agent", Severity.Error, NoAgent, TooLarge)]
-    [InlineData("site-busy", Severity.Info, NoAgent, "it cannot go to site far: it has removed the link", Full)]
-    [InlineData("agents-busy", Severity.Info, "it is ready; a could run it and is busy or about to start it", Removed)]
+    [InlineData("site-busy", Severity.Info, NoAgent, "UnlinkedSite|far|site far has removed the link", Full)]
+    [InlineData("agents-busy", Severity.Info, "Cores||a could run it and is busy", Removed)]
     public void A_queued_activity_waits_for_its_best_chance(string rule, Severity severity, params string[] reasons)
     {
         _campaign.Mark(_campaign.Add("work"), ActivityState.Queued);
@@ -97,7 +97,7 @@ public sealed class SiteFindingTests
         Assert.Single(StallRule.Sample(_campaign.Trace(ActivityState.Running)));
         _campaign.Now = 300;
 
-        Assert.Equal(rule, Assert.Single(Running(state, "at site:hpc: the quota of 2 cores is in use")).Rule);
+        Assert.Equal(rule, Assert.Single(Running(state, "SiteQuota|hpc|at site:hpc: the quota of 2 cores is in use")).Rule);
     }
 
     [Fact]
@@ -138,6 +138,6 @@ public sealed class SiteFindingTests
         new AnalysisContext
         {
             Sites = [new SiteStatus("hpc", state, SiteQuota.Default, [])],
-            Explanations = new Dictionary<int, Explanation> { [0] = OlderAgent.Explains(reasons) },
+            Explanations = new Dictionary<int, Explanation> { [0] = Reported.Explanation(reasons) },
         });
 }

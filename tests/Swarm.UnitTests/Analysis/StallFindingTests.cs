@@ -8,24 +8,22 @@ namespace Swarm.UnitTests.Analysis;
 /// <summary>A campaign that makes no progress is explained, and one that only queues is not reported.</summary>
 public sealed class StallFindingTests
 {
-    private const string Busy = "it is ready; a, b could run it and are busy or about to start it";
-    private const string Draining = "a is draining; 'swarm agent drain a --resume' takes work again";
-    private const string NoAgent = "no current member can run it: a: it has no plugin 'slurm'";
+    private const string Busy = "Cores||it is ready; a, b could run it and are busy or about to start it";
+    private const string Draining = "DrainingAgent|a|a is draining; 'swarm agent drain a --resume' takes work again";
+    private const string NoAgent = "CapableAgent||no current member can run it: a: it has no plugin 'slurm'";
 
     private readonly ScriptedCampaign _campaign = new();
 
     [Theory]
     [InlineData("no-capable-agent", Severity.Error, NoAgent)]
-    [InlineData("no-quorum", Severity.Error, "its committee has no quorum: 1 of 3 are reachable, 2 must agree")]
+    [InlineData("no-quorum", Severity.Error, "Quorum||its committee has no quorum: 1 of 3 are reachable")]
     [InlineData("agent-draining", Severity.Error, Draining)]
     [InlineData("agents-busy", Severity.Warning, Draining, Busy)]
     [InlineData(
-        "waiting-for-pilot", Severity.Warning, "it waits for a pilot of a: 'swarm agent status' there shows them")]
-    [InlineData(
         "waiting-for-worker", Severity.Warning,
-        "no current member can run it: a: worker group 'g' gets no nodes: the batch system has suspended job 7")]
-    [InlineData("concurrency-limit", Severity.Warning, "it waits for the limit 'db', which allows 1 at a time")]
-    [InlineData("retry-delay", Severity.Warning, Busy, "it failed and is retried in 300 s")]
+        "SuspendedWorkers||worker group 'g' gets no nodes: the batch system has suspended job 7")]
+    [InlineData("concurrency-limit", Severity.Warning, "Limit|db|it waits for the limit 'db'")]
+    [InlineData("retry-delay", Severity.Warning, Busy, "Retry||it failed and is retried in 300 s")]
     public void The_explanation_of_a_waiting_activity_gives_the_rule(
         string rule, Severity severity, params string[] reasons)
     {
@@ -36,7 +34,7 @@ public sealed class StallFindingTests
         Finding finding = Assert.Single(Findings((first, reasons)));
 
         Assert.Equal(
-            (rule, severity, reasons[^1], 2, 1),
+            (rule, severity, reasons[^1].Split('|')[2], 2, 1),
             (finding.Rule, finding.Severity, finding.Evidence, finding.Activities.Count, finding.Blocked));
     }
 
@@ -97,6 +95,6 @@ public sealed class StallFindingTests
         ActivityState.Running,
         new AnalysisContext
         {
-            Explanations = explanations.ToDictionary(one => one.Activity, one => OlderAgent.Explains(one.Reasons)),
+            Explanations = explanations.ToDictionary(one => one.Activity, one => Reported.Explanation(one.Reasons)),
         });
 }

@@ -318,7 +318,6 @@ public sealed class CommandTests : IAsyncLifetime
     [Fact]
     public async Task Data_get_judges_its_results_by_the_state_before_the_download()
     {
-        _agent.Status.Features.Add(Feature.All.Select(feature => feature.Name));
         _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Running } };
         _agent.Shown = () => _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Completed } };
         CliRunner swarm = new();
@@ -333,7 +332,6 @@ public sealed class CommandTests : IAsyncLifetime
     public async Task Data_get_names_an_activity_whose_holder_is_lost_before_or_during_the_transfer(
         Swarm.Model.ErrorCode code)
     {
-        _agent.Status.Features.Add(Feature.All.Select(feature => feature.Name));
         _agent.Campaign = new() { Summary = new() { Id = "c1", State = ActivityState.Completed } };
         _agent.Listed.Activities.Add(
             new Swarm.Protocol.V1.ActivitySummary { Name = "scan", Agent = "b", State = ActivityState.Completed });

@@ -6,36 +6,12 @@ using Xunit;
 
 namespace Swarm.UnitTests.Compatibility;
 
-/// <summary>Campaign bytes and recordings of the releases.</summary>
+/// <summary>The recordings of the releases.</summary>
 public sealed class ReleasedFormatTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-released-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
-
-    // The signature and the meaning of --id both rest on the digest of these bytes.
-    [Theory]
-    [InlineData("completed")]
-    [InlineData("failed")]
-    [InlineData("every-method")]
-    public async Task An_unchanged_campaign_serializes_to_the_same_bytes(string name)
-    {
-        byte[] released = ReleasedFixture.Calls.Where(call => call.Method == "/swarm.v1.Control/Submit")
-            .Select(call => SubmitRequest.Parser.ParseFrom(call.Messages[0]).Campaign.ToByteArray())
-            .Single(bytes => Campaign.Parser.ParseFrom(bytes).Name == name);
-        if (name == "every-method")
-        {
-            // The released SDK discarded a .LeavesIn folder without declared outputs. That is the only difference.
-            Campaign corrected = Campaign.Parser.ParseFrom(released);
-            Assert.Equal(released, corrected.ToByteArray());
-            corrected.Activities.Single(activity => activity.Name == "run").Outputs.Add("@agentdir/results");
-            released = corrected.ToByteArray();
-        }
-
-        byte[] today = (await SampleCampaigns.Build(name, _folder).FreezeAsync(default)).Bytes.ToArray();
-
-        Assert.Equal(released, today);
-    }
 
     [Theory]
     [InlineData(

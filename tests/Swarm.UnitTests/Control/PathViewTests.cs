@@ -52,16 +52,6 @@ public sealed class PathViewTests
     }
 
     [Fact]
-    public void A_host_that_only_dials_out_is_a_problem_beside_an_old_agent()
-    {
-        NetworkPaths network = Of(s_three, (_, to) => Path(to == "edge" ? "reversed" : "direct"));
-
-        HealthFinding finding = Assert.Single(LinkChecks.Of(network, s_three.ToDictionary(x => x, _ => true), ["old"]));
-
-        Assert.Equal(("upgrade old", false), (finding.Remedy, finding.IsNote));
-    }
-
-    [Fact]
     public void A_full_forwarder_is_a_problem()
     {
         NetworkPaths network = WithPair(Path("direct"));
@@ -150,5 +140,5 @@ public sealed class PathViewTests
     ]);
 
     private static HealthFinding[] Check(NetworkPaths network, string suspected = "") =>
-        [.. LinkChecks.Of(network, network.Agents.ToDictionary(one => one.Name, one => one.Name != suspected), [])];
+        [.. LinkChecks.Of(network, network.Agents.ToDictionary(one => one.Name, one => one.Name != suspected))];
 }

@@ -21,8 +21,6 @@ public sealed class FailureLimitTests
         CampaignGraph decoded = CampaignCodec.Decode(CampaignCodec.Encode(graph));
 
         Assert.Equal(3, decoded.Settings.StopAfterFailures);
-        Assert.Same(
-            Feature.FailureLimits, Assert.Single(Feature.All, one => one.IsUsedByCampaign?.Invoke(decoded) == true));
     }
 
     [Theory]

@@ -149,7 +149,7 @@ public sealed class AuthoringCheckTests
     }
 
     [Fact]
-    public async Task Every_control_survives_encoding_and_is_a_negotiated_feature()
+    public async Task Every_control_survives_encoding()
     {
         _campaign.Priority = -3;
         _campaign.Run("a", "sort").Stdin("a://in.txt".ReadOnly()).Stdout("./out.txt").Stderr("out.txt")
@@ -173,10 +173,6 @@ public sealed class AuthoringCheckTests
         Assert.Equal(["state"], spec.Checkpoint!.Paths);
         Assert.Equal(
             (TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(9)), (spec.Checkpoint.Interval, spec.Checkpoint.Grace));
-        Assert.Equal(
-            ["resume", "s3-outputs"],
-            Feature.CampaignControls.Where(feature => !feature.IsUsedByCampaign!(graph))
-                .Select(feature => feature.Name));
     }
 
     private Task<FrozenCampaign> FreezeAsync() => _campaign.FreezeAsync(CancellationToken.None);

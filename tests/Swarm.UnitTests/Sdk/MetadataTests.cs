@@ -55,17 +55,6 @@ public sealed class MetadataTests
     }
 
     [Fact]
-    public async Task Metadata_needs_the_feature_of_one_agent_and_no_protocol_version()
-    {
-        CampaignGraph graph = (await FreezeAsync(Annotate)).Graph;
-
-        Feature used = Assert.Single(Feature.All, feature => feature.IsUsedByCampaign?.Invoke(graph) == true);
-
-        Assert.Equal("metadata", used.Name);
-        Assert.DoesNotContain(used, Feature.CampaignControls);
-    }
-
-    [Fact]
     public async Task All_mistakes_are_reported_together()
     {
         CampaignInvalidException invalid = await Assert.ThrowsAsync<CampaignInvalidException>(() => FreezeAsync(

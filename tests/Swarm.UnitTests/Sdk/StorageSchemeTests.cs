@@ -127,16 +127,6 @@ public sealed class StorageSchemeTests
         Assert.True(new Capabilities(["noop", "osdf://"], [], [], Resources.OneCore, 1000).CanRun(default, step));
     }
 
-    [Fact]
-    public void A_swarm_with_older_agents_refuses_such_a_URL()
-    {
-        const int Before = ProtocolVersion.StorageCommands - 1;
-
-        Assert.NotNull(LaterFeatures.Find([Step("a", "url:root://h/b")], Before));
-        Assert.Null(LaterFeatures.Find([Step("root://h/a", "b")], Before));
-        Assert.Null(LaterFeatures.Find([Step("url:root://h/a", "b")], ProtocolVersion.StorageCommands));
-    }
-
     private static ActivitySpec Step(string input, string output) => new()
     {
         Name = "a",

@@ -488,7 +488,7 @@ public sealed class FolderWatcherTests : IDisposable
         _changes.Clear();
         CampaignGraph template = TriggerCodec.Decode(_trigger.Definition.Bytes).Template;
 #pragma warning disable VSTHRD002 // It runs on the thread pool, and needs nothing from this thread.
-        return Task.Run(() => _watcher.NextAsync(_trigger.Definition, template, true, CancellationToken.None)).Result;
+        return Task.Run(() => _watcher.NextAsync(_trigger.Definition, template, CancellationToken.None)).Result;
 #pragma warning restore VSTHRD002
     }
 

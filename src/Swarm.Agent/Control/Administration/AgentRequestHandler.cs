@@ -48,14 +48,14 @@ internal sealed class AgentRequestHandler(
     internal async Task<string?> GetNotServingReasonAsync(CancellationToken cancellationToken) =>
         state.IsStopping ? "the agent is stopping"
         : !eventLog.IsConnected ? "the broker is unreachable"
-        : await reader.QueryAsync((core, _) => IsMember(core), cancellationToken) ? null
+        : await reader.QueryAsync((core, _) => core.IsWorking, cancellationToken) ? null
         : "the agent has not joined its swarm";
 
     internal async Task<V1.AgentStatusReply> StatusAsync(bool isBrief, CancellationToken cancellationToken)
     {
         V1.AgentStatusReply reply = await reader.QueryAsync(Describe, cancellationToken);
         reply.Version = LocalAgentInfo.Version;
-        reply.Features.AddRange(Feature.All.Select(feature => feature.Name));
+        reply.Features.AddRange(ClientVersions.PreviousFeatures);
         if (isBrief)
         {
             return reply;
@@ -184,8 +184,6 @@ internal sealed class AgentRequestHandler(
                 + "'swarm plugin list' shows them");
     }
 
-    private static bool IsMember(AgentCore core) => core.Self != default && core.Queries.View.Has(core.Self);
-
     private static string CostOf(IDataMover mover) => string.Create(
         CultureInfo.InvariantCulture,
         $"overhead {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
@@ -223,14 +221,14 @@ internal sealed class AgentRequestHandler(
     private V1.AgentStatusReply Describe(AgentCore core, Instant now)
     {
         CoreQueries queries = core.Queries;
-        bool isMember = IsMember(core);
         V1.AgentStatusReply reply = new()
         {
             Agent = facts.Agent.Text,
             SwarmId = queries.Swarm == default ? "" : queries.Swarm.ToString(),
             Incarnation = core.Self.Incarnation.Sequence,
             Epoch = queries.View.Epoch,
-            State = state.IsStopping ? "stopping" : core.IsDraining ? "draining" : isMember ? "ready" : "starting",
+            State = state.IsStopping ? "stopping" : core.IsDraining ? "draining"
+                : core.IsWorking ? "ready" : "starting",
             Endpoint = facts.Endpoint,
             Folded = queries.AppliedSequence,
             Protocol = queries.Protocol,

@@ -33,7 +33,6 @@ internal sealed class CopiesRequestHandler(ICoreReader reader, SubmissionHandler
 
     private static string? GetProblem(CoreQueries queries, int count)
     {
-        CampaignPreconditions.RequireProtocol(queries, "copies of results", ProtocolVersion.Copies);
         int agents = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0);
         return count is < 1 or > ActivitySpec.MaxCopies ? $"the count must be 1 to {ActivitySpec.MaxCopies}"
             : count > Math.Max(ActivitySpec.UsualCopies, agents)

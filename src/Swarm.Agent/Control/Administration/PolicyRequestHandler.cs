@@ -37,7 +37,6 @@ internal sealed class PolicyRequestHandler(AgentOptions options, ICoreReader rea
     // Returns the current revision.
     private ulong Check(CoreQueries queries, PolicySettings settings)
     {
-        CampaignPreconditions.RequireProtocol(queries, "setting the policy", ProtocolVersion.SchedulingObjectives);
         string? problem = PolicyNames.GetProblem(settings)
             ?? (PolicyNames.Find(settings.Name) != PolicyKind.Llm ? null
             : queries.View.Find(settings.Adviser) is null

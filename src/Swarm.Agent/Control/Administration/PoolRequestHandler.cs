@@ -73,14 +73,11 @@ internal sealed class PoolRequestHandler(
         V1.ChangeReplicasRequest request, CancellationToken cancellationToken)
     {
         V1.ReplicaSet before = directory.Current;
-        (MemberView view, int protocol) =
-            await reader.QueryAsync((core, _) => (core.Queries.View, core.Queries.Protocol), cancellationToken);
+        MemberView view = await reader.QueryAsync((core, _) => core.Queries.View, cancellationToken);
         string? absent = request.Agents.FirstOrDefault(name =>
             !before.HasReplica(name) && !(AgentId.TryParse(name, out AgentId agent) && view.Find(agent) is not null));
         string? problem = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated)
                 ? "the log is on an external broker: replicate it there and set pool.replicas"
-            : protocol < (request.IsAutomatic ? ProtocolVersion.AutomaticReplication : ProtocolVersion.CampaignControls)
-                ? $"the swarm uses protocol {protocol}: upgrade every agent, and remove agreement.maxProtocol"
             : request.IsAutomatic ? GetStandingOrderError(request.Agents)
             : before.GetRefusalReason(request.Agents) ?? (absent is not null
                 ? $"'{Printable.Of(absent, 60)}' is not a running member; 'swarm agent list' shows them"
@@ -125,11 +122,7 @@ internal sealed class PoolRequestHandler(
         long began = time.GetTimestamp();
         ulong end = await log.EndOfLogAsync(cancellationToken);
         (ulong last, ulong applied) = await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "snapshots", ProtocolVersion.Snapshots);
-                return (core.Queries.LastSnapshot, core.Queries.AppliedSequence);
-            },
+            (core, _) => (core.Queries.LastSnapshot, core.Queries.AppliedSequence),
             cancellationToken);
         end = Math.Max(end, applied);
         while (s_snapshotTimeout - time.GetElapsedTime(began) is { Ticks: > 0 } left)

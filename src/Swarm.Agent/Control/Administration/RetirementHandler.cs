@@ -49,7 +49,7 @@ internal sealed class RetirementHandler(
         keeper.IsRetiring = true;
         try
         {
-            await builder.BuildMissingAsync(await BeginSurveyAsync(cancellationToken), cancellationToken);
+            await builder.BuildMissingAsync(await finder.BeginSurveyAsync(cancellationToken), cancellationToken);
             long sizeBytes = store.Copies.All.Sum(set => set.Bytes);
             yield return new V1.RetireProgress { SizeBytes = sizeBytes };
             await MoveAsync(cancellationToken);
@@ -66,12 +66,8 @@ internal sealed class RetirementHandler(
     private async Task RequireDispensableAsync(CancellationToken cancellationToken)
     {
         int others = await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "retiring an agent", ProtocolVersion.Copies);
-                return core.Queries.View.Members
-                    .Count(member => member.Agent != facts.Agent && member.Capabilities.EndsMicros == 0);
-            },
+            (core, _) => core.Queries.View.Members
+                .Count(member => member.Agent != facts.Agent && member.Capabilities.EndsMicros == 0),
             cancellationToken);
         string? refusal = others == 0 ? "no other agent is running that could take its results; start one first"
             : state.OwnsBroker()
@@ -94,9 +90,6 @@ internal sealed class RetirementHandler(
                 ErrorCode.PeerRefused, $"agent {facts.Agent} has not retired, because it was told to resume its work");
         }
     }
-
-    private async Task<HolderSurvey> BeginSurveyAsync(CancellationToken cancellationToken) =>
-        (await finder.BeginSurveyAsync(cancellationToken))!;
 
     private async Task MoveAsync(CancellationToken cancellationToken)
     {

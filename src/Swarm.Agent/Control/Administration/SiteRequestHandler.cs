@@ -34,13 +34,9 @@ internal sealed class SiteRequestHandler(
         }
 
         V1.SiteEntry? before = await reader.QueryAsync(
-            (core, now) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "linked sites", ProtocolVersion.Federation);
-                return core.Queries.Sites.GetRefusalReason(wanted) is { } refusal
-                    ? throw new SwarmException(ErrorCode.BadReference, refusal)
-                    : Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == wanted.Site);
-            },
+            (core, now) => core.Queries.Sites.GetRefusalReason(wanted) is { } refusal
+                ? throw new SwarmException(ErrorCode.BadReference, refusal)
+                : Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == wanted.Site),
             cancellationToken);
         if (wanted.Verb == SiteVerb.Link)
         {

@@ -40,7 +40,7 @@ internal sealed class TrustRequestHandler(PeerIdentity identity, ICoreReader rea
 
     // A revoked name that is a member again has enrolled again.
     private static Dictionary<string, string> KeysOf(CoreQueries queries, TrustBundle trust) =>
-        queries.Protocol < ProtocolVersion.SparedAgents ? [] : queries.View.Members
+        queries.View.Members
             .Concat(queries.Candidates.Concat(queries.Departures.Select(gone => gone.Member))
                 .Where(one => !trust.HasRevoked(one.Agent.Text)))
             .Where(one => queries.GetEvictionReason(one.Agent) is null).DistinctBy(one => one.Agent)

@@ -34,13 +34,6 @@ internal sealed class WorkerGroupRequestHandler(
                 ErrorCode.NotAllowed, "a group's jobs run as the agent's user; run this as that user, on its host");
         }
 
-        await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "changing groups", ProtocolVersion.WorkerGroups);
-                return true;
-            },
-            cancellationToken);
         await _changing.WaitAsync(cancellationToken);
         try
         {

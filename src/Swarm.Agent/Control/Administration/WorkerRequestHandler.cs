@@ -83,15 +83,13 @@ internal sealed class WorkerRequestHandler(
         },
     };
 
-    internal IEnumerable<V1.HealthFinding> Check(int protocol)
+    internal IEnumerable<V1.HealthFinding> Check()
     {
         const string Forget = "end it by hand, and run 'swarm worker revoke' with its name";
         V1.HealthFinding Problem(string group, string what, string remedy) => HealthFindings.Problem(
             HealthFindings.Worker, options.Name, $"worker group '{group}' of {options.Name}: {what}", remedy);
         return
         [
-            .. (protocol < ProtocolVersion.Workers ? Settings.Offer?.Shapes ?? [] : []).Select(shape =>
-                Problem(shape.Group, $"it needs protocol {ProtocolVersion.Workers}", "upgrade all agents")),
             .. groups.All.Where(group => group.Problem is not null).Select(group =>
                 Problem(group.Options.Name, group.Problem!, "correct that; the agent tries again while work waits")),
             .. groups.All.SelectMany(group => group.Allocations.Where(one => one.IsStuck)
@@ -109,13 +107,6 @@ internal sealed class WorkerRequestHandler(
     internal async Task<V1.WorkerTokenReply> TokenAsync(
         V1.WorkerTokenRequest request, CancellationToken cancellationToken)
     {
-        await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "workers", ProtocolVersion.Workers);
-                return true;
-            },
-            cancellationToken);
         try
         {
             return request.Revoke.Length > 0 ? await RevokeAsync(request.Revoke) : Make(request);

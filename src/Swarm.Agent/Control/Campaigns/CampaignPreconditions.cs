@@ -10,57 +10,20 @@ namespace Swarm.Agent.Control.Campaigns;
 internal static class CampaignPreconditions
 {
     private const int MaxNamed = 10;
-    private const int Needed = ProtocolVersion.CampaignControls;
 
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
     internal static void Require(CampaignGraph graph, CampaignOwner owner, CoreQueries reading)
     {
-        // An older agent skips the fields that it does not know, so it would run the campaign without them.
-        if (reading.Protocol < Needed
-            && Feature.CampaignControls.Where(one => one.IsUsedByCampaign!(graph)).ToArray() is [_, ..] used)
-        {
-            RequireProtocol(reading, string.Join(", ", used.Select(one => one.Description)));
-        }
-
-        if (reading.Protocol < ProtocolVersion.DynamicCampaigns
-            && Feature.DynamicCampaigns.FirstOrDefault(one => one.IsUsedByCampaign!(graph)) is { } dynamic)
-        {
-            RequireProtocol(reading, dynamic.Description, ProtocolVersion.DynamicCampaigns);
-        }
-
-        if (reading.Protocol < ProtocolVersion.Federation && Feature.Sites.IsUsedByCampaign!(graph))
-        {
-            RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
-        }
-
-        if (LaterFeatures.Find(graph.Latest, reading.Protocol) is { } later)
-        {
-            RequireProtocol(reading, later.Description, later.Protocol);
-        }
-
-        if (graph.Settings.IsOpen)
-        {
-            RequireProtocol(reading, Feature.OpenCampaigns.Description, ProtocolVersion.OpenCampaigns);
-        }
-
         if (FailureLimit.FindProblem(graph.Settings) is { } problem)
         {
             throw new CampaignInvalidException([problem]);
         }
 
-        if (Feature.FailureLimits.IsUsedByCampaign!(graph))
+        // An agent of the previous release would send such results to another site.
+        if (reading.Protocol < ProtocolVersion.KeptResults && (graph.Settings.KeepsResults
+            || graph.Latest.Any(activity => activity.WithBodies().Any(one => one.ReleasesOutputs))))
         {
-            RequireProtocol(reading, Feature.FailureLimits.Description, ProtocolVersion.FailureLimits);
-        }
-
-        if (reading.Protocol < ProtocolVersion.KeptResults && Feature.KeptResults.IsUsedByCampaign!(graph))
-        {
-            RequireProtocol(reading, Feature.KeptResults.Description, ProtocolVersion.KeptResults);
-        }
-
-        if (graph.Settings.Launch is not null)
-        {
-            RequireProtocol(reading, Feature.LaunchRecords.Description, ProtocolVersion.Pipelines);
+            throw NeedsUpgrade(reading, "keeping results at the site");
         }
 
         RequireKeepers(graph, owner, reading);
@@ -85,20 +48,14 @@ internal static class CampaignPreconditions
         }
     }
 
-    /// <summary>Refuses a feature while the swarm uses a protocol that lacks it.</summary>
-    /// <exception cref="SwarmException">The message names the agents to upgrade.</exception>
-    internal static void RequireProtocol(CoreQueries reading, string feature, int needed = Needed)
+    private static SwarmException NeedsUpgrade(CoreQueries reading, string feature)
     {
-        if (reading.Protocol >= needed)
-        {
-            return;
-        }
-
+        const int Needed = ProtocolVersion.Latest;
         AgentId[] older =
-            [.. reading.View.Members.Select(member => member.Agent).Where(agent => reading.ProtocolOf(agent) < needed)];
-        throw new SwarmException(
+            [.. reading.View.Members.Select(member => member.Agent).Where(agent => reading.ProtocolOf(agent) < Needed)];
+        return new SwarmException(
             older.Length == 0 ? ErrorCode.NotReady : ErrorCode.PeerRefused,
-            $"the swarm uses protocol {reading.Protocol}, and protocol {needed} is needed for {feature}: "
+            $"the swarm uses protocol {reading.Protocol}, and protocol {Needed} is needed for {feature}: "
             + (older.Length == 0
                 ? "it is activated once every joining agent supports it, so try again soon"
                 : $"upgrade {string.Join(", ", older.Take(MaxNamed))}, or remove 'agreement.maxProtocol' there"));

@@ -158,7 +158,6 @@ internal sealed class CampaignRequestHandler(
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 CampaignAccess.Require(caller, found, "cancel its activities");
-                CampaignPreconditions.RequireProtocol(core.Queries, "canceling single activities");
                 int[] named = request.Activities.Count > 0
                     ? [.. request.Activities.Select(name => CampaignSelector.Activity(found, name)).Distinct()]
                     : throw new SwarmException(ErrorCode.BadReference, "name at least one activity to cancel");

@@ -7,8 +7,8 @@ using Swarm.Core.Views;
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>
-/// Finds generated activities that need a later protocol, or that the policy of every capable member forbids, so that
-/// their generator fails. Each agent still checks its own <c>allow</c> before it runs one.
+/// Finds generated activities that the policy of every capable member forbids, so that their generator fails.
+/// Each agent still checks its own <c>allow</c> before it runs one.
 /// </summary>
 internal static class GeneratedWorkCheck
 {
@@ -25,8 +25,7 @@ internal static class GeneratedWorkCheck
         foreach (ActivitySpec[] batch in activities.Chunk(BatchSize))
         {
             CampaignProblem[] problems = await reader.QueryAsync(
-                (core, _) => batch
-                    .Select(one => FindLaterFeature(one, core.Queries.Protocol) ?? ProblemOf(one, owner, core.Queries))
+                (core, _) => batch.Select(one => ProblemOf(one, owner, core.Queries))
                     .OfType<CampaignProblem>().ToArray(),
                 cancellationToken);
             if (problems.Length > 0)
@@ -37,15 +36,6 @@ internal static class GeneratedWorkCheck
 
         return [];
     }
-
-    // The activities of a sub-campaign file were not there to be checked at submission.
-    private static CampaignProblem? FindLaterFeature(ActivitySpec activity, int protocol) =>
-        LaterFeatures.Find([activity], protocol) is { } used
-            ? new CampaignProblem(
-                activity.Name,
-                $"the swarm uses protocol {protocol}, and protocol {used.Protocol} is needed for {used.Description}",
-                "upgrade all agents")
-            : null;
 
     // Without a capable member it waits, as a submitted activity does while its agent restarts.
     private static CampaignProblem? ProblemOf(ActivitySpec activity, CampaignOwner owner, CoreQueries queries) =>

@@ -38,11 +38,12 @@ internal sealed class LostResultFinder(
             (core, _) => ResultsOf(core.Queries, id, named, (campaign, wanted) =>
                 wanted.Where(index => campaign.CanRemake(index, core.Queries.Protocol))),
             cancellationToken);
-        if (results.Length == 0 || await copies.BeginSurveyAsync(cancellationToken) is not { } survey)
+        if (results.Length == 0)
         {
             return ([], "");
         }
 
+        HolderSurvey survey = await copies.BeginSurveyAsync(cancellationToken);
         (List<Result> missing, HashSet<AgentId> silent) = await SurveyAsync(id, results, survey, cancellationToken);
         Result[] ready =
             [.. missing.Where(one => one.CanRun && !silent.Contains(one.Holder)).Take(LostOutput.MaxReported)];

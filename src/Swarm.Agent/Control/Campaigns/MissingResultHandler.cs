@@ -23,8 +23,9 @@ internal sealed class MissingResultHandler(ICoreReader reader, CopyFinder copies
                         .Select(selector => CampaignSelector.Activity(campaign, selector)).ToArray());
             },
             cancellationToken);
-        MissingResult[] missing = await copies.BeginSurveyAsync(cancellationToken) is { } survey
-            ? await finder.DescribeAsync(id, named, request.OnlyOfAbsent, survey, cancellationToken) : [];
+        HolderSurvey survey = await copies.BeginSurveyAsync(cancellationToken);
+        MissingResult[] missing =
+            await finder.DescribeAsync(id, named, request.OnlyOfAbsent, survey, cancellationToken);
         return new V1.MissingResultsReply
         {
             CampaignId = id.Text,

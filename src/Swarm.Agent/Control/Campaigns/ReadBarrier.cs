@@ -20,10 +20,12 @@ internal sealed class ReadBarrier(
     private volatile bool _hasReplayed;
     private volatile LogEnd? _end;
 
-    /// <summary>Whether the agent has replayed the log since it started. It waits five seconds for that.</summary>
+    /// <summary>Whether the agent has replayed the log, and may work under its rules. It waits five seconds.</summary>
     internal async ValueTask<bool> HasReplayedAsync(CancellationToken cancellationToken)
     {
-        if (!_hasReplayed && await TryWaitAsync(token => WhenAsync(core => core.IsCaughtUp, token), cancellationToken))
+        if (!_hasReplayed && await TryWaitAsync(
+            token => WhenAsync(core => core is { IsCaughtUp: true, AwaitsActivation: false }, token),
+            cancellationToken))
         {
             _hasReplayed = true;
         }

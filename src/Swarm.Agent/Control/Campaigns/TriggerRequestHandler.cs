@@ -156,13 +156,6 @@ internal sealed class TriggerRequestHandler(
         AgentCore core, Instant now, TriggerDefinition definition, CampaignOwner owner, bool isUpdate)
     {
         CoreQueries queries = core.Queries;
-        (string what, int needed) = definition.Terms.Sets is null && !isUpdate
-            ? ("triggers", ProtocolVersion.Triggers) : ("data sets and updates", ProtocolVersion.DataSetTriggers);
-        Require(
-            queries.Protocol >= needed ? null
-            : $"the swarm uses protocol {queries.Protocol}, and {what} need protocol {needed}: "
-                + "upgrade all agents, or remove 'agreement.maxProtocol' from their configuration",
-            ErrorCode.PeerRefused);
         if (definition.Terms.Folder is { } folder)
         {
             Require(

@@ -149,8 +149,7 @@ internal static class Unplaceable
         DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().FirstOrDefault(at =>
             !members.Any(member => member.Capabilities.MatchesPlacement(member.Agent, at.Place))
             && FtpReferences.UrlOf(at, queries) is null
-            && !(queries.Protocol >= ProtocolVersion.Waits
-                && SourceAgents.AbsentAt(at.Place, queries).Any(agent => queries.GetEvictionReason(agent) is null))
+            && !SourceAgents.AbsentAt(at.Place, queries).Any(agent => queries.GetEvictionReason(agent) is null)
             && (at.Place.Site is null || queries.Sites.Find(at.Place.Site) is null));
         if (lost is null)
         {

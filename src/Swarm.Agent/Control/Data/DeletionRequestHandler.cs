@@ -113,7 +113,6 @@ internal sealed class DeletionRequestHandler(
             throw new SwarmException(ErrorCode.NotAllowed, refusal);
         }
 
-        CampaignPreconditions.RequireProtocol(queries, "deleting campaigns", ProtocolVersion.Snapshots);
         return queries.GetDeletionRefusalReason(header) is { } reason
             ? throw new SwarmException(ErrorCode.CampaignConflict, $"campaign {header.Id} is not deleted: {reason}")
             : header.Location == default ? header with { Stored = queries.Find(header.Id)!.StoredBytes } : header;

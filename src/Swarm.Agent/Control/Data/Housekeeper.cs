@@ -46,10 +46,7 @@ internal sealed class Housekeeper(
         while (true)
         {
             // Until this process is a member, it may not have read the whole log.
-            await reader.WaitAsync(
-                core => core.Self != default && core.Queries.View.Has(core.Self),
-                Timeout.InfiniteTimeSpan,
-                cancellationToken);
+            await reader.WaitAsync(core => core.IsWorking, Timeout.InfiniteTimeSpan, cancellationToken);
             (RetentionLimits, long) seen = await reader.QueryAsync((core, _) => Progress(core), cancellationToken);
 
             // The log tells the owners of earlier files only until it forgets their campaigns.
@@ -126,9 +123,9 @@ internal sealed class Housekeeper(
     private (RetentionLimits Limits, long Deleted) Progress(AgentCore core) =>
         core.Queries.Retention.Limits is { IsOn: true } limits ? (limits, deleted.Count) : default;
 
-    // An agent of an older protocol may take uploads without recording them. A pilot's folder goes with the pilot.
-    private static bool Collects(AgentCore core) => core.Queries.Protocol >= ProtocolVersion.Retention
-        && core.Queries.View.Find(core.Self.Agent) is { Capabilities.EndsMicros: 0 };
+    // The folder of an agent with a shift goes with that agent.
+    private static bool Collects(AgentCore core) =>
+        core.Queries.View.Find(core.Self.Agent) is { Capabilities.EndsMicros: 0 };
 
     // Any member may append the entry. One is enough.
     private bool IsRetentionDue(AgentCore core) =>

@@ -37,11 +37,7 @@ internal sealed class RetentionRequestHandler(
         V1.PinCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         V1.CampaignSummary summary = await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "pinning campaigns", ProtocolVersion.Retention);
-                return SummaryMapper.Of(CampaignSelector.Header(core.Queries, request.Campaign), core.Queries);
-            },
+            (core, _) => SummaryMapper.Of(CampaignSelector.Header(core.Queries, request.Campaign), core.Queries),
             cancellationToken);
         if (CampaignPermissions.GetRefusalReason(caller, new(summary.Owner, []), "pin or unpin it") is { } refusal)
         {
@@ -81,11 +77,7 @@ internal sealed class RetentionRequestHandler(
         }
 
         V1.RetentionReply reply = await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireProtocol(core.Queries, "a retention", ProtocolVersion.Retention);
-                return Describe(core.Queries, limits);
-            },
+            (core, _) => Describe(core.Queries, limits),
             cancellationToken);
         if (!request.DryRun)
         {

@@ -19,7 +19,7 @@ internal sealed class HealthSurvey(PeerIdentity identity, GrpcPeerTransport peer
     private static readonly TimeSpan s_callLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    internal async Task<(V1.SwarmHealthReply Reply, AgentId[] Draining, string[] Unrouted)> RunAsync(
+    internal async Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> RunAsync(
         IEnumerable<V1.AgentEntry> members, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
@@ -42,9 +42,7 @@ internal sealed class HealthSurvey(PeerIdentity identity, GrpcPeerTransport peer
             Lost = { lost.SelectMany(found => found) },
             Network = PathReports.Merge([.. paths.Values]),
         };
-
-        // A member that answers without paths is too old to route.
-        return (all, [.. draining], [.. paths.Where(one => one.Value.Agents.Count == 0).Select(one => one.Key)]);
+        return (all, [.. draining]);
     }
 
     private static V1.HealthFinding Unchecked(string name, string why) =>
@@ -96,11 +94,6 @@ internal sealed class HealthSurvey(PeerIdentity identity, GrpcPeerTransport peer
                         Printable.Of(one.What, MaxLength),
                         Printable.Of(one.Remedy, MaxLength)).AsNote(one.IsNote)),
             ];
-        }
-        catch (SwarmException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
-        {
-            paths[name] = new();
-            return [Problem(Member, name, $"{name} is too old to check its host", "upgrade it").AsNote()];
         }
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException
             && !cancellationToken.IsCancellationRequested)

@@ -66,7 +66,7 @@ internal sealed class HostHealth(
                 CheckDisks(),
                 standby.IsStandby ? CheckStandby() : [],
                 CheckServices(active),
-                workers.Check(await reader.QueryAsync((core, _) => core.Queries.Protocol, cancellationToken)),
+                workers.Check(),
                 watched.SelectMany(one => TriggerBacklogs.Check(one.Key, one.Value)),
                 CheckOverwrites(all),
             },

@@ -22,9 +22,7 @@ internal static class LinkChecks
     /// <summary>The findings about the reported paths.</summary>
     /// <param name="network">The paths of all members that answered, or only this agent's.</param>
     /// <param name="isAlive">For each agent that is checked, whether it is believed to run.</param>
-    /// <param name="unrouted">The members that are too old for any path but a direct one.</param>
-    internal static IEnumerable<HealthFinding> Of(
-        NetworkPaths network, IReadOnlyDictionary<string, bool> isAlive, string[] unrouted)
+    internal static IEnumerable<HealthFinding> Of(NetworkPaths network, IReadOnlyDictionary<string, bool> isAlive)
     {
         // The check of the members reports an agent that nobody reaches, and a lost connection to the log.
         NetworkPath[] paths = [.. network.Paths.Where(path => path.To.Length == 0 || isAlive.ContainsKey(path.To))];
@@ -52,11 +50,7 @@ internal static class LinkChecks
                 agent.Name,
                 $"{agent.Name} forwards {agent.ForwardedConnections} connections, and refuses more",
                 "let the agents behind it reach each other, or a second member")),
-            .. dialers.Count == 0 ? [] : new[]
-            {
-                unrouted.Length > 0 ? OfUnrouted(dialers, unrouted)
-                    : OfDialers(dialers, dialers.SelectMany(name => dialed[name])),
-            },
+            .. dialers.Count == 0 ? [] : new[] { OfDialers(dialers, dialers.SelectMany(name => dialed[name])) },
             .. ByHost(
                 lasting.Where(path => !dialers.Contains(path.From) && !dialers.Contains(path.To)),
                 OfLasting,
@@ -111,12 +105,6 @@ internal static class LinkChecks
         dialers.Count == 1 ? dialers.Single() : "",
         $"{List(dialers)} can only dial out, to {List(targets)}",
         $"no action is needed; {SeePaths}").AsNote();
-
-    private static HealthFinding OfUnrouted(HashSet<string> dialers, string[] unrouted) => Problem(
-        Link,
-        unrouted.Length == 1 ? unrouted[0] : "",
-        $"{List(dialers)} can only dial out, and so cannot work with agents older than 0.4.0",
-        $"upgrade {List(unrouted)}");
 
     private static string DetourOf(NetworkPath[] paths) => paths.Any(path => path.Via.Count > 0)
         ? $"traffic goes through {List(paths.SelectMany(path => path.Via))}"

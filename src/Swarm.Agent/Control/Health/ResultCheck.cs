@@ -86,11 +86,7 @@ internal sealed class ResultCheck(
         using CancellationTokenSource late = new(s_timeout, time);
         long began = time.GetTimestamp();
         Seen seen = await reader.QueryAsync(Read, CancellationToken.None);
-        if (await copies.BeginSurveyAsync(CancellationToken.None) is not { } survey)
-        {
-            return [];
-        }
-
+        HolderSurvey survey = await copies.BeginSurveyAsync(CancellationToken.None);
         Update(seen);
         Dictionary<CampaignId, CampaignHeader> newest =
             seen.Headers.NewestFirst().Where(IsFinished).Take(NewestCampaigns).ToDictionary(one => one.Id);

@@ -44,6 +44,13 @@ internal static class StateChecks
             _ => null,
         };
 
+    /// <summary>The problem of an agent that does not work under the rules of its swarm's log.</summary>
+    internal static V1.HealthFinding OfOutdated(CoreQueries queries, AgentId self) => HealthFindings.Problem(
+        HealthFindings.Member,
+        self.Text,
+        $"{self} waits for the upgrade of the log, whose protocol {queries.Protocol} is older than 0.5.0",
+        "stop or upgrade the agents of that release");
+
     /// <summary>The advice for a swarm in which all results have one copy.</summary>
     internal static V1.HealthFinding? OfCopies(CoreQueries queries)
     {

@@ -83,13 +83,13 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<(V1.SwarmHealthReply, AgentId[], string[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
+        Task<(V1.SwarmHealthReply, AgentId[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
         Task<V1.HealthFinding[]> missing =
             asksPeers && seen.IsMember ? results.RunAsync(cancellationToken) : Task.FromResult<V1.HealthFinding[]>([]);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
-        (V1.SwarmHealthReply others, AgentId[] draining, string[] unrouted) = await asked;
+        (V1.SwarmHealthReply others, AgentId[] draining) = await asked;
         (string, Stall)[] stalls = await reader.QueryAsync(
             (core, now) => core.Queries.Stalls.All(now, own.IsDraining ? [.. draining, identity.Self] : draining)
                 .ToArray(),
@@ -105,14 +105,14 @@ internal sealed class SwarmHealth(
 
             // Until it has joined, an agent may have compared its receipts with a replica that lags.
             seen.IsMember ? LostSubmissions.Check(own.Lost.Concat(others.Lost)) : null,
-            seen.IsMember ? null : HealthFindings.Problem(
+            seen.IsMember ? null : seen.Outdated ?? HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
             .. seen.Agents.Select(agent => StateChecks.Of(
                 agent,
                 log.IsAvailable && seen.IsMember,
                 seen.Candidates.Contains(agent.Agent),
                 identity.Credentials.Trust.Bundle.HasRevoked(agent.Agent))),
-            .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
+            .. LinkChecks.Of(network, LivenessOf(seen)),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             CertificateChecks.OfCopies(identity.Credentials.Trust.Bundle, seen.Members),
             .. CertificateChecks.OfFormerHosts(identity.Credentials.Trust.Bundle, log.Replicas, seen.Agents),
@@ -141,7 +141,7 @@ internal sealed class SwarmHealth(
         };
     }
 
-    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining, string[] Unrouted)> SurveyAsync(
+    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> SurveyAsync(
         Seen seen, bool asksPeers, CancellationToken cancellationToken) =>
         survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
 
@@ -188,7 +188,7 @@ internal sealed class SwarmHealth(
                 .Where(member => member.Capabilities.EndsMicros > 0).Select(member => member.Agent.Text),
         ];
         return new Seen(
-            core.Self != default && queries.View.Has(core.Self),
+            core.IsWorking,
             queries.View.Members.Count,
             [
                 .. new AgentListBuilder(queries, identity.Self, now).List(all: true)
@@ -197,7 +197,8 @@ internal sealed class SwarmHealth(
             [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
             queries.Triggers.All.Any() ? queries.Headers : null,
             [.. queries.Candidates.Select(member => member.Agent.Text)],
-            core.Self != default && queries.View.Has(core.Self) ? StateChecks.OfCopies(queries) : null);
+            core.IsWorking ? StateChecks.OfCopies(queries) : null,
+            core.AwaitsActivation ? StateChecks.OfOutdated(queries, identity.Self) : null);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -225,5 +226,5 @@ internal sealed class SwarmHealth(
 
     private sealed record Seen(
         bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
-        HeaderList? Headers, HashSet<string> Candidates, V1.HealthFinding? Copies);
+        HeaderList? Headers, HashSet<string> Candidates, V1.HealthFinding? Copies, V1.HealthFinding? Outdated);
 }

@@ -46,10 +46,6 @@ internal sealed class AttemptUsageReader(
                 ? await ReadHereAsync(request, limit.Token)
                 : await peers.AttemptUsageAsync(holder.Agent, holder.Endpoint, request, limit.Token);
         }
-        catch (SwarmException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
-        {
-            return new V1.AttemptUsageReply();
-        }
         catch (Exception) when (late.IsCancellationRequested)
         {
             throw new SwarmException(

@@ -120,9 +120,7 @@ internal sealed class LostRequestHandler(
         }
         catch (SwarmException failure)
         {
-            // An older agent keeps no receipts.
-            return failure.InnerException is RpcException { StatusCode: StatusCode.Unimplemented }
-                ? new V1.LostReply() : new V1.LostReply { Problems = { $"{member.Agent}: {failure.Message}" } };
+            return new V1.LostReply { Problems = { $"{member.Agent}: {failure.Message}" } };
         }
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ResultWait(AttemptScope attempt, StatusNote claim, Cancell
     private ValueTask ReportAsync(StatusNote note) => attempt.ReportAsync(ActivityState.StagingIn, note);
 
     // A reuse check has computed nothing, so it waits in the log like an activity that lacks an input.
-    private bool CanAwait(SwarmException failure) => Services.Staging.HasWaits && attempt.Order.Reuse is null
+    private bool CanAwait(SwarmException failure) => attempt.Order.Reuse is null
         && Outage.Of(failure.Code, failure.Outage) is { Kind: OutageKind.Server or OutageKind.Disk };
 
     private async Task<SwarmException?> TryAsync(Func<Task> step)

@@ -9,9 +9,7 @@ internal sealed class ProtocolRange
 {
     private volatile int _active = ProtocolVersion.Oldest;
 
-    /// <summary>
-    /// The active version as far as the log has been read. The oldest release demands exactly its own.
-    /// </summary>
+    /// <summary>The active version as far as the log has been read.</summary>
     internal int Active
     {
         get => _active;
@@ -26,9 +24,10 @@ internal sealed class ProtocolRange
     {
         int supported = Math.Max(active, highest);
         string other = $"agent {Printable.Of(peer)} is version {Printable.Of(version)}";
-        return supported < Active
-            ? $"{other} with protocol {supported}, this agent is version {PeerVersion.Text} and its swarm uses "
-                + $"protocol {Active}: update that one"
+        int needed = Math.Max(Active, ProtocolVersion.Previous);
+        return supported < needed
+            ? $"{other} with protocol {supported}, this agent is version {PeerVersion.Text} and needs protocol "
+                + $"{needed}: update that one"
             : active > Highest
                 ? $"{other} with protocol {active}, this agent is version {PeerVersion.Text} with protocol {Highest}: "
                     + "update this one"

@@ -44,9 +44,6 @@ internal sealed class LinkConnection : IAsyncDisposable
     /// <summary>The connection below TLS.</summary>
     internal PathStream Path { get; }
 
-    /// <summary>Whether the peer serves hops; an older release does not.</summary>
-    internal bool ServesHops { get; private set; }
-
     /// <summary>Whether datagrams were negotiated.</summary>
     internal bool HasDatagrams => _datagrams is not null;
 
@@ -84,7 +81,6 @@ internal sealed class LinkConnection : IAsyncDisposable
         greeting.DatagramKey = UnsafeByteOperations.UnsafeWrap(datagrams is null ? [] : key);
         await WriteAsync(greeting, cancellationToken);
         LinkReply reply = await ReadAsync(cancellationToken);
-        ServesHops = reply.ServesHops;
         if (reply.DatagramPort is > 0 and <= IPEndPoint.MaxPort)
         {
             datagrams?.Connect(((IPEndPoint)_socket!.RemoteEndPoint!).Address, reply.DatagramPort);

@@ -18,9 +18,6 @@ internal sealed class SiteLog(ICoreReader reader, LogWriter writer, TimeProvider
     /// <summary>Raised when an entry changes a link or the work on one, and when a connection ends.</summary>
     internal Signal Changed { get; } = new();
 
-    /// <summary>Whether this process is a member. Before that it may not have read the whole log.</summary>
-    internal static bool IsMember(AgentCore core) => core.Self != default && core.Queries.View.Has(core.Self);
-
     public void OnEvent(AgentEvent agentEvent)
     {
         Deletions += agentEvent is AgentEvent.CampaignDeleted ? 1 : 0;

@@ -40,16 +40,10 @@ internal sealed class Admission(
     {
         byte[] signed = await reader.ReadAllAsync(
             new V1.SiteRead { Delegation = id.Text, Campaign = true }, DelegationBuilder.MaxBytes, cancellationToken);
-        (long now, int protocol) = await context.Log.QueryAsync(
-            reader.Link, (core, _, micros) => (micros, core.Queries.Protocol), cancellationToken);
-        CampaignDocument document = Decode(signed, protocol);
+        long now = await context.Log.QueryAsync(reader.Link, (_, _, micros) => micros, cancellationToken);
+        CampaignDocument document = Decode(signed);
         LogEntry.CampaignSubmitted submitted = new(document.Graph, document.Digest) { Owner = document.Owner };
         await DecideAsync(submitted, cancellationToken);
-        if (LaterFeatures.Find([document.Graph.Activities[^1]], protocol) is { } used)
-        {
-            throw Refusal($"protocol {used.Protocol} is needed for {used.Description}");
-        }
-
         if (context.Users.Delegations.GetVerificationError(submitted, now) is { } error)
         {
             throw Refusal(error);
@@ -101,7 +95,7 @@ internal sealed class Admission(
         }
     }
 
-    private CampaignDocument Decode(byte[] bytes, int protocol)
+    private CampaignDocument Decode(byte[] bytes)
     {
         try
         {
@@ -111,8 +105,7 @@ internal sealed class Admission(
             MetadataLimits.Require(graph);
             CampaignOwner owner = OwnerCodec.ReadSubmitter(wire.Owner) with
             {
-                Groups = wire.IsSandboxed && protocol >= ProtocolVersion.SandboxedGuests
-                    ? [CampaignOwner.Sandboxed] : [],
+                Groups = wire.IsSandboxed ? [CampaignOwner.Sandboxed] : [],
             };
             return graph.Id == id && owner.Site == reader.Link.Site
                 ? new CampaignDocument(wire.Campaign.Memory, Digest.Of(wire.Campaign.Span), graph) { Owner = owner }

@@ -38,8 +38,7 @@ internal sealed class SourceAgents(ICoreReader reader)
 
     private static StagingEndedException? FindAbsence(DataRef.At at, CoreQueries queries)
     {
-        if (queries.Protocol < ProtocolVersion.Waits
-            || queries.View.Members.Any(one => one.Capabilities.MatchesPlacement(one.Agent, at.Place)))
+        if (queries.View.Members.Any(one => one.Capabilities.MatchesPlacement(one.Agent, at.Place)))
         {
             return null;
         }

@@ -9,8 +9,7 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>Imports an attempt's outputs into the content store and builds their manifest.</summary>
-internal sealed class OutputCollector(
-    DiskContentStore store, ManifestFormat format, RealPathGuard guard, TimeProvider time)
+internal sealed class OutputCollector(DiskContentStore store, RealPathGuard guard, TimeProvider time)
 {
     // Linux's PATH_MAX, less the terminator and the length of a temporary sibling name.
     private const int MaxDiskPathBytes = 4095 - 48;
@@ -84,7 +83,7 @@ internal sealed class OutputCollector(
                 isInStore: false);
         }
 
-        return new StoredOutputs(format.ForActiveProtocol(ranked), beganNanos) { Modes = modes };
+        return new StoredOutputs(ranked, beganNanos) { Modes = modes };
 
         // A mounted original has been replaced by a copy since it was found.
         FileStat? StatusOf(FoundFile file) =>
@@ -96,7 +95,7 @@ internal sealed class OutputCollector(
     internal async ValueTask<RecordedOutputs> RecordAsync(
         StoredOutputs stored, Workspace workspace, ContentPins.Scope pins, CancellationToken cancellationToken)
     {
-        IReadOnlyList<OutputFile> outputs = format.ForActiveProtocol(stored.Files);
+        IReadOnlyList<OutputFile> outputs = stored.Files;
         if (outputs.Count == 0)
         {
             return RecordedOutputs.None;

@@ -106,7 +106,7 @@ internal sealed class EarlierOwners(ICoreReader reader, DiskContentStore store, 
     private async Task<HeaderList> ReadHeadersAsync(
         Func<AgentCore, HeaderList> select, CancellationToken cancellationToken) =>
         (!reader.IsRunning ? null : await reader.QueryAsync(
-            (core, _) => core.Self != default && core.Queries.View.Has(core.Self) ? select(core) : null,
+            (core, _) => core.IsWorking ? select(core) : null,
             cancellationToken))
         ?? throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
 

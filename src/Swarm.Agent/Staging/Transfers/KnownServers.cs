@@ -7,7 +7,7 @@ namespace Swarm.Agent.Staging.Transfers;
 /// <summary>
 /// Names the outages of external servers, and remembers across restarts which servers have ever answered this agent.
 /// </summary>
-internal sealed class KnownServers(AgentFolders folders, Func<bool> canWorkWait, TimeProvider time)
+internal sealed class KnownServers(AgentFolders folders, TimeProvider time)
 {
     private const int MaxNameLength = 150;
     private const int MaxPaused = 1024;
@@ -47,7 +47,7 @@ internal sealed class KnownServers(AgentFolders folders, Func<bool> canWorkWait,
     /// </summary>
     internal Task ContactAsync(string server, Func<Task> call) => CallAsync(server, async () =>
     {
-        if (_timedOut.TryGetValue(server, out long at) && time.GetElapsedTime(at) < s_pause && canWorkWait())
+        if (_timedOut.TryGetValue(server, out long at) && time.GetElapsedTime(at) < s_pause)
         {
             throw new SwarmException(ErrorCode.PeerUnreachable, $"a request to {server} has just failed");
         }

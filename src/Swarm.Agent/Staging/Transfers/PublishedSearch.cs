@@ -58,8 +58,8 @@ internal sealed class PublishedSearch(AgentId self, ICoreReader reader, IBlobSou
         ActivitySnapshot? made = producer is { } id ? core.Queries.Find(id.Campaign)?.Activity(id.Index) : null;
         Member[] others =
         [
-            .. core.Queries.View.Members.Where(one => core.Queries.Protocol >= ProtocolVersion.LostOutputs
-                && one.Agent != self && IsAsked(one.Agent) && !core.Queries.IsSuspected(one.Agent, now)),
+            .. core.Queries.View.Members
+                .Where(one => one.Agent != self && IsAsked(one.Agent) && !core.Queries.IsSuspected(one.Agent, now)),
         ];
 
         // A producer that has lost a long manifest must find that first.

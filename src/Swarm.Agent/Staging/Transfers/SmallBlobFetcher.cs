@@ -16,7 +16,7 @@ internal sealed class SmallBlobFetcher(
     /// <summary>The size limit of a small blob.</summary>
     internal const int MaxBytes = 64 * 1024;
 
-    /// <summary>The size limit of a blob in a batch. Holders before 0.4.0 send only small ones.</summary>
+    /// <summary>The size limit of a blob in a batch.</summary>
     internal const int MaxBatchedBytes = 1 << 20;
 
     /// <summary>The maximum batch size.</summary>

@@ -45,7 +45,7 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
 
     private ContentNeeds? Read(AgentCore core)
     {
-        if (core.Self == default || !core.Queries.View.Has(core.Self))
+        if (!core.IsWorking)
         {
             return null;
         }

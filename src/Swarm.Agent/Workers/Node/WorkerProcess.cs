@@ -193,11 +193,6 @@ public sealed class WorkerProcess : IDisposable
         _wallTime.EndWithin(
             welcome.RemainingMicros > 0 && !_wasWelcomed ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
         _wasWelcomed = true;
-        if (!welcome.KeepsRuns)
-        {
-            runs.EndAll();
-        }
-
         Ready ready = new()
         {
             Runs = { runs.Ids },

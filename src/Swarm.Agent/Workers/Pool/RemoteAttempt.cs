@@ -104,7 +104,6 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         await (UncollectedMark is { } mark ? File.WriteAllTextAsync(mark, "", cancellationToken) : Task.CompletedTask);
         await NoteFaultAsync(async () =>
         {
-            RequireCurrentWorker(order.Spec.Options.ContainsKey(CommonOptions.EntryPoint), CommonOptions.EntryPoint);
             await (_inputs?.SendAsync(cancellationToken) ?? Task.CompletedTask);
             return await CallAsync(
                 call => call.AskAsync(new Order { Enclose = enclose }, cancellationToken),
@@ -129,7 +128,6 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         ProcessResult result = await NoteFaultAsync(async () =>
         {
             await (_lateInputs ?? Task.CompletedTask);
-            RequireCurrentWorker(process.FileName == FunctionCalls.Program, "C# functions");
             Exit exit = await CallAsync(
                 call => RunThereAsync(call, process, cancellationToken),
                 left => left.Programs.TryGetValue(process.Key ?? "", out Exit? known) ? known : null,
@@ -137,7 +135,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
             return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
                 : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength))
                 {
-                    Facts = LinkCodec.FactsOfLoss(exit.Cause, exit.Interruption),
+                    Facts = LinkCodec.FactsOfLoss(exit.Cause),
                 };
         });
         Count(result.Usage);
@@ -256,8 +254,6 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         async Task StopAsync()
         {
             await call.SendAsync(new Order { Stop = start.Id });
-
-            // Workers of 0.4.0 send no usage of a program that they have stopped.
             Count(ModelCodec.Decode((await call.WhileOpenAsync(answer, CancellationToken.None)).Exit.Usage));
         }
     }
@@ -267,17 +263,6 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         lock (_gate)
         {
             Usage = Usage.Plus(usage);
-        }
-    }
-
-    // Workers keep their runs since 0.4.0.
-    private void RequireCurrentWorker(bool isUsed, string feature)
-    {
-        if (isUsed && !run.IsKept)
-        {
-            throw new SwarmException(
-                ErrorCode.PluginRefused,
-                $"it is older than 0.4.0, and does not support {feature}; start the agent's 'swarm-worker' instead");
         }
     }
 
@@ -323,7 +308,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
             {
                 return (await call.AskAsync(question(), cancellationToken)).Collected;
             }
-            catch (SwarmException) when (wasOpen && run.IsKept && call.FullDisk is { } full)
+            catch (SwarmException) when (wasOpen && call.FullDisk is { } full)
             {
                 throw full;
             }

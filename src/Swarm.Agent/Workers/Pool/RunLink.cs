@@ -64,7 +64,7 @@ internal sealed class RunLink(
     }
 
     private bool MayRepeat(AttemptCall call) =>
-        call.IsCut && run.IsKept && _calls < MaxCallsPerConnection && !_givenUp.IsCancellationRequested;
+        call.IsCut && _calls < MaxCallsPerConnection && !_givenUp.IsCancellationRequested;
 
     private Task<AttemptCall> After(Task<AttemptCall>? cut)
     {

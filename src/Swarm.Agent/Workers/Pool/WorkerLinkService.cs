@@ -67,7 +67,7 @@ internal sealed class WorkerLinkService(
             ? null : await session.Ending.Task;
         await pool.RemoveAsync(
             session, dismissal ?? (closing.IsCancellationRequested ? "it did not answer" : "its connection has ended"));
-        if (dismissal is not null || session is { Hello.KeepsRuns: true, IsReplaced: false })
+        if (dismissal is not null || !session.IsReplaced)
         {
             // Aborting the call now could discard this message, or those that end its runs.
             session.Post(dismissal is null ? new ToWorker { Closing = true } : new ToWorker { Dismissal = dismissal });
@@ -115,7 +115,7 @@ internal sealed class WorkerLinkService(
             session.OnSuspended(message.SuspendedMicros);
             if (message.HasLeaving)
             {
-                session.Departure = LinkCodec.FactsOfLoss(message.Cause, message.Leaving);
+                session.Departure = LinkCodec.FactsOfLoss(message.Cause);
                 await pool.RetireAsync(session, session.ExitReason = Printable.Of(message.Leaving));
             }
 
@@ -173,7 +173,8 @@ internal sealed class WorkerLinkService(
         WorkerGroupOptions? group = pool.Groups.Find(grant.Group);
         Resources size = ModelCodec.Decode(hello.Resources ?? new());
         WorkerRun[] runs = pool.Runs.On(hello.Name);
-        string? refusal = hello.Version != LinkCodec.Version || hello.Process.Length > MaxProcessLength
+        string? refusal =
+            hello is not { Version: LinkCodec.Version, KeepsRuns: true, Process.Length: <= MaxProcessLength }
                 ? "it is of another version of Swarm; use the agent's"
             : runs.Any(run => run.Place.Grant != grant.Id) ? "a worker with another token has its name; start it again"
             : grant.Expires < time.GetUtcNow() && runs.Length == 0
@@ -187,10 +188,8 @@ internal sealed class WorkerLinkService(
                 ? "a worker may have 1 to 10000 cores, 64 TiB and 64 GPUs; set --cores, --memory-mib and --gpus"
             : null;
         return refusal is not null ? throw Refusal(refusal)
-            : await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Workers, closed) ? group!
-            : throw new RpcException(new Status(
-                StatusCode.Unavailable,
-                $"the agent is starting, or its swarm is not upgraded to protocol {ProtocolVersion.Workers}"));
+            : await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Previous, closed) ? group!
+            : throw new RpcException(new Status(StatusCode.Unavailable, "the agent is starting"));
     }
 
     private Welcome WelcomeTo(WorkerGrant grant, WorkerGroupOptions group)

@@ -92,7 +92,7 @@ internal sealed class WorkerPool(
         WorkerRun? found = order.IsAdopted ? Runs.Find(order.Worker!, order.Activity, order.Attempt) : null;
         if (found is { IsKept: false })
         {
-            // An older worker has ended the programs, and would take an adoption for a new start.
+            // Its worker has ended the programs, and cannot connect to this agent.
             Runs.End(found);
             return null;
         }
@@ -119,16 +119,11 @@ internal sealed class WorkerPool(
 
     /// <summary>Why a run's unreachable worker cannot bring it back; null if it may.</summary>
     internal string? GetLossReason(WorkerRun run) => run.LossReason ?? run.Session?.ExitReason
-        ?? (!run.IsKept ? "its connection has ended"
-            : grants.Find(run.Place.Grant) is null ? "its token or its allocation has ended"
+        ?? (grants.Find(run.Place.Grant) is null ? "its token or its allocation has ended"
             : groups.Find(run.Shape.Group) is null ? "its group was removed" : null);
 
     internal Task<bool> CanMoveAsync(WorkerRun run, CancellationToken cancellationToken) => reader.QueryAsync(
         (core, now) => core.Queries.Workers.CanMove(run.Activity, options.Id, run.Worker, now), cancellationToken);
-
-    /// <summary>Whether the log can offer an activity to others while its run goes on.</summary>
-    internal Task<bool> KeepsRunsAsync(CancellationToken cancellationToken) => reader.QueryAsync(
-        (core, _) => core.Queries.Protocol >= Core.Primitives.ProtocolVersion.KeptRuns, cancellationToken);
 
     /// <summary>Declares a worker gone: its attempts run elsewhere, and it exits if it is connected.</summary>
     /// <returns>False if the name is unknown.</returns>
@@ -249,7 +244,7 @@ internal sealed class WorkerPool(
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         return new RunPlace
         {
-            Run = session.Hello.KeepsRuns ? Guid.NewGuid().ToString("N") : "",
+            Run = Guid.NewGuid().ToString("N"),
             Grant = session.Grant.Id,
             Process = session.Hello.Process,
             Shape = WorkerCodec.Write(session.Shape),

@@ -19,7 +19,7 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
 
     internal WorkerShape Shape { get; } = WorkerCodec.Read(place.Shape);
 
-    /// <summary>Whether it outlives a connection. On a worker of 0.3.0 it does not.</summary>
+    /// <summary>False in a record of 0.3.0, whose runs ended with their connection.</summary>
     internal bool IsKept => place.Run.Length > 0;
 
     internal DateTimeOffset Began => DateTimeOffset.FromUnixTimeMilliseconds(place.BeganMillis);

@@ -57,7 +57,7 @@ internal sealed class WorkerRuns(Func<string, WorkerSession?> sessionOf)
         lock (_gate)
         {
             bool wasOpen = Remove(run);
-            if (wasOpen && run.IsKept)
+            if (wasOpen)
             {
                 run.Session?.Post(new ToWorker { EndedRun = run.Place.Run });
             }

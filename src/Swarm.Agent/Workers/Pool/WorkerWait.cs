@@ -74,8 +74,7 @@ internal sealed class WorkerWait(
     {
         string why = (run.Session?.Retirement ?? "its connection has ended")
             + (run.AwaitedUntil is null ? "" : ", and it did not return in time");
-        if (run.AwaitedUntil is null || !hasBegun || LastChance <= pool.Time.GetUtcNow()
-            || !await pool.KeepsRunsAsync(cancellationToken))
+        if (run.AwaitedUntil is null || !hasBegun || LastChance <= pool.Time.GetUtcNow())
         {
             throw Lost(why);
         }

@@ -183,7 +183,7 @@ internal static class LinkCodec
             RunTime = TimeSpan.FromMicroseconds(Math.Clamp(wire.RunMicros, 0, MaxMicros)),
             Age = TimeSpan.FromMicroseconds(Math.Clamp(wire.AgeMicros, 0, MaxMicros)),
             Cause = wire.End == (int)ProcessEnd.NotStarted
-                ? OlderTexts.CauseOr(wire.Cause, ErrorCode.CannotStart, wire.ErrorTail) : StatusCause.None,
+                ? (StatusCause)wire.Cause : StatusCause.None,
             IsOutputCut = wire.IsOutputCut,
             FailureMatch = wire.FailureMatch.Length == 0 ? null : string.Join(
                 '\n', wire.FailureMatch.Split('\n', 2).Select(line => Printable.Of(line, MaxMessageLength))),
@@ -196,12 +196,12 @@ internal static class LinkCodec
             ? (ErrorCode)wire.Code : ErrorCode.JobLost,
         Printable.Of(wire.Message, MaxMessageLength))
     {
-        Facts = FactsOfLoss(wire.Cause, wire.Message),
+        Facts = FactsOfLoss(wire.Cause),
     };
 
     /// <summary>The facts of a worker's reason for leaving or giving up. Only the end of its time counts.</summary>
-    internal static StatusFacts FactsOfLoss(int cause, string why) =>
-        OlderTexts.CauseOr(cause, ErrorCode.JobLost, why) == StatusCause.WallTimeEnded
+    internal static StatusFacts FactsOfLoss(int cause) =>
+        (StatusCause)cause == StatusCause.WallTimeEnded
             ? StatusFacts.Of(StatusCause.WallTimeEnded) : StatusFacts.None;
 
     private static string EndOf(string tail) => tail[Math.Max(0, tail.Length - MaxTailLength)..];

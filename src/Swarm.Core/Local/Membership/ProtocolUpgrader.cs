@@ -18,6 +18,11 @@ internal sealed class ProtocolUpgrader(CoreSettings settings, ReplicatedState st
     /// <summary>Whether this agent knows the rules that apply to the next entry.</summary>
     internal bool IsSupported => state.Views.Protocol <= settings.Protocol;
 
+    /// <summary>Whether the active rules are too old for this agent to work under.</summary>
+    /// <remarks>The simulator and the replay of a recording can stand for an older build, which had no limit.</remarks>
+    internal bool AwaitsActivation =>
+        state.Views.Protocol < ProtocolVersion.Previous && settings.Protocol >= ProtocolVersion.Previous;
+
     /// <summary>Reports a new active version.</summary>
     internal void OnApplied(AgentInput.LogEntryRead entry, ApplyResult applied, Outbox outbox)
     {

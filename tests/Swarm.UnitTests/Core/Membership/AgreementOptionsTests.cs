@@ -23,12 +23,8 @@ public sealed class AgreementOptionsTests
             "'agreement.deadAfter' is 0.1 s: use 1.5 s to 1 h",
             Refusal(() => new AgreementOptions { DeadAfter = TimeSpan.FromSeconds(0.1) }.DeadAfterMicros));
         Assert.Equal(
-            $"'agreement.maxProtocol' is 3: use 4 to {ProtocolVersion.Latest}",
-            Refusal(() => new AgreementOptions { MaxProtocol = 3 }.Protocol));
-        Assert.StartsWith(
-            "'agreement.lossWait' needs protocol 5",
-            Refusal(() => new AgreementOptions { MaxProtocol = 4, LossWait = TimeSpan.FromSeconds(2) }.Rules),
-            StringComparison.Ordinal);
+            $"'agreement.maxProtocol' is 23: use {ProtocolVersion.Previous} to {ProtocolVersion.Latest}",
+            Refusal(() => new AgreementOptions { MaxProtocol = 23 }.Protocol));
     }
 
     [Fact]

@@ -110,13 +110,6 @@ public sealed class AutomaticLimitTests
         Assert.Equal(known, campaign.Sizes.InputBytesOf(0));
     }
 
-    [Fact]
-    public void A_swarm_that_may_have_older_members_refuses_them()
-    {
-        Assert.NotNull(LaterFeatures.Find([s_sort], ProtocolVersion.InputSizes - 1));
-        Assert.Null(LaterFeatures.Find([s_sort], ProtocolVersion.InputSizes));
-    }
-
     private static RunLimits Limits(CampaignRecord campaign) => RunLimits.Of(campaign.Spec(0));
 
     // The first run takes a minute and 50 MiB.

@@ -214,7 +214,9 @@ public sealed class KeptDataTests
     [InlineData(true)]
     public async Task The_steps_stay_that_a_program_adds_after_it_has_read_kept_data(bool isReleased)
     {
-        Activity summary = _campaign.KeepAtSite("scope://raw").Noop("summary").Reads("scope://raw");
+        Activity raw = _campaign.Noop("raw");
+        _campaign.KeepAtSite(raw.Output);
+        Activity summary = _campaign.Noop("summary").Reads(raw.Output);
         if (isReleased)
         {
             summary.ReleaseFromSite();

@@ -10,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Core.Status;
 
-/// <summary>A swarm with agents of 0.4.0 has only the texts, and so does a client that asks such an agent.</summary>
+/// <summary>The entries of a log before protocol 24 have only texts.</summary>
 public sealed class OlderTextsTests
 {
     private const int Mixed = ProtocolVersion.TypedStatus - 1;
@@ -42,33 +42,6 @@ public sealed class OlderTextsTests
         Assert.Equal(
             [null, StatusLog.Claim, null, null, StatusLog.Claim],
             Enumerable.Range(0, 5).Select(i => mixed.Queries.Find(CampaignId.Parse("c3"))!.Activity(i).Facts.Claim));
-    }
-
-    [Fact]
-    public void The_messages_of_this_build_say_what_their_facts_do() => Assert.All(s_typed.Changes, change =>
-    {
-        StatusFacts read = OlderTexts.OfMessage(change.Code, change.Message);
-        Assert.Equal(
-            change.Activity < 0 ? read : change.Facts with { LastCode = default, IsRead = read.IsRead },
-            read with { Output = change.Activity < 0 ? read.Output : change.Facts.Output });
-    });
-
-    [Fact]
-    public void So_do_its_stalls_and_explanations()
-    {
-        Assert.Superset(
-            new HashSet<WaitKind>
-            {
-                WaitKind.Server, WaitKind.Disk, WaitKind.BatchSystem, WaitKind.Lease, WaitKind.Suspension,
-                WaitKind.CapableAgent,
-            },
-            s_typed.Stalls.Select(one => one.Facts.Wait!.Kind).ToHashSet());
-        Assert.All(
-            s_typed.Stalls.Where(one => one.Facts.Wait!.Kind != WaitKind.CapableAgent),
-            one => Assert.Equal(one.Facts with { IsRead = true }, OlderTexts.OfStall(one.Reason)));
-        Assert.All(
-            s_typed.Reasons.Where(one => one.Facts.Wait is not { Kind: <= WaitKind.Suspension }),
-            one => Assert.Equal(one.Facts.Wait, OlderTexts.OfReason(one.Text)));
     }
 
     [Theory]
