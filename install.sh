@@ -122,7 +122,7 @@ ln -sfn "${build##*/}" "$lib/current.new"
 mv -T "$lib/current.new" "$lib/current"
 mv -T "$command.new" "$command"
 
-# The previous build stays for agents that this user cannot see, such as pilots on hosts that share the folder.
+# The previous build stays for agents that this user cannot see, such as those on hosts that share the folder.
 for old in "$lib"/build-*; do
   [ "$old" = "$build" ] || [ "${old##*/}" = "$previous" ] || in_use "$old" || rm -rf "$old"
 done

@@ -57,9 +57,6 @@ public enum WaitKind
     /// <summary>A free core at one of the agents that can run the activity.</summary>
     Cores = 17,
 
-    /// <summary>A pilot. The subject is the agent that submits it.</summary>
-    Pilot = 18,
-
     /// <summary>A worker with room. The subject is its agent.</summary>
     Worker = 19,
 

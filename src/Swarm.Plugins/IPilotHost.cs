@@ -2,7 +2,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>A plugin that can run pilots: additional agents submitted as batch jobs.</summary>
+/// <summary>A plugin that can run pilot jobs: the batch jobs that hold the workers of a group.</summary>
 public interface IPilotHost
 {
     /// <summary>Validates a pilot job: one sentence for each problem.</summary>

@@ -14,7 +14,7 @@ public sealed class DoctorTests
         await using TestHome home = new();
         await using ChildProgram doctor = home.Start(
             [
-                "agent", "doctor", "--port", "0", "--set", "pilots.by=slurm", "--output", "json",
+                "agent", "doctor", "--port", "0", "--output", "json",
                 "--set", $"broker.executable={home.File("no-broker")}",
             ],
             new KeyValuePair<string, string?>("PATH", home.Folder));
@@ -30,7 +30,6 @@ public sealed class DoctorTests
             ("activities by python", "note", "apt-get install python3"),
             ("environments by registry", "note", "apt-get install skopeo"),
             ("batch system", "note", "sbatch is not on PATH; install Slurm's commands"),
-            ("pilots", "bad", "set 'pilots.by' to a working batch system"),
             ("data by rsync-ssh", "note", "apt-get install openssh-client"),
         ];
         Assert.All(expected, one =>

@@ -167,14 +167,8 @@ public sealed record AgentOptions
     /// <summary>How activities are run.</summary>
     public ExecutionOptions Execution { get; init; } = new();
 
-    /// <summary>Pilot jobs that add agents through a batch system.</summary>
-    public PilotOptions Pilots { get; init; } = new();
-
     /// <summary>The workers that lend this agent their cores.</summary>
     public WorkerOptions Workers { get; init; } = new();
-
-    /// <summary>When the agent leaves the swarm automatically.</summary>
-    public ShiftOptions Shift { get; init; } = new();
 
     /// <summary>Emulated latency and packet loss, for tests. Default: off.</summary>
     public LabOptions Lab { get; init; } = new();
@@ -195,7 +189,7 @@ public sealed record AgentOptions
     /// <summary>The same options, noting that no setting names <see cref="Cores"/>.</summary>
     public AgentOptions WithDefaultCores() => this with { HasDefaultCores = true };
 
-    internal Capabilities Offer(IReadOnlyList<string> plugins, DateTimeOffset now) => new(
+    internal Capabilities Offer(IReadOnlyList<string> plugins) => new(
         plugins,
         Tags,
         Aliases,
@@ -203,18 +197,6 @@ public sealed record AgentOptions
         Math.Max(1, (int)(Speed * 1000)))
     {
         Allow = Allow.Count > 0 ? new AllowPolicy([.. Allow.Select(one => one.Rule)]) : AllowPolicy.Founders,
-        EndsMicros = Shift.Lasts is { } lasts ? (now + lasts).ToUnixTimeMilliseconds() * 1000 : 0,
-
-        // Pilots inherit the settings for environments and movers, and are expected to have this host's tools.
-        Pilots = Pilots.Offer is not { } offer ? null : offer with
-        {
-            Plugins =
-            [
-                .. offer.Plugins.Where(name => name != Expansion.Plugin || !Execution.RefuseGenerated),
-                .. plugins.Where(name => name is EnvironmentOptions.CondaPlugin or EnvironmentOptions.ModulesPlugin
-                    or EnvironmentOptions.RegistryPlugin || StorageSchemes.OfferedBy(name) is not null),
-            ],
-        },
     };
 
     /// <summary>The configuration errors in <see cref="Allow"/>, each naming its key.</summary>

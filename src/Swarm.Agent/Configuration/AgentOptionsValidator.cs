@@ -28,10 +28,6 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             ("pool.backupEvery", "1 second or more", options.Pool.BackupEvery < TimeSpan.FromSeconds(1)),
             ("pool.backupKeep", "1 or more", options.Pool.BackupKeep < 1),
             ("pool.backupFolder", "an absolute path", !Path.IsPathRooted(options.Pool.BackupFolder ?? "/")),
-            ("pilots.min", "0 up to pilots.max", options.Pilots.Min < 0 || options.Pilots.Min > options.Pilots.Max),
-            ("pilots.cores", "1 to 100000", options.Pilots.Cores is < 1 or > 100_000),
-            ("pilots.memoryMib", "0 to 1 TiB", options.Pilots.MemoryMib is < 0 or > 1 << 20),
-            ("pilots.walltime", "5 minutes or more", options.Pilots.Walltime < TimeSpan.FromMinutes(5)),
         ];
         string[] problems =
         [

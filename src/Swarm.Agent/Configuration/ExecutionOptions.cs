@@ -32,7 +32,7 @@ public sealed record ExecutionOptions
     /// <summary>
     /// The needs that no batch job requests, for a site that gives whole nodes and refuses such requests:
     /// <c>memory</c>, <c>gpus</c> or both. Default: none. A job then has what the nodes of its queue have. It also
-    /// applies to the jobs of workers and pilots.
+    /// applies to the jobs of workers.
     /// </summary>
     public IReadOnlyList<string> BatchOmits { get; init; } = [];
 
@@ -75,7 +75,7 @@ public sealed record ExecutionOptions
 
     /// <summary>
     /// Folders hidden from sandboxes in addition to the agent's own and its user's home, such as those of other agents
-    /// on this host. A pilot inherits those of the agent that launched it. Default: none.
+    /// on this host. Default: none.
     /// </summary>
     public IReadOnlyList<string> SandboxHides { get; init; } = [];
 

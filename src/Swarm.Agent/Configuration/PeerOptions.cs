@@ -39,7 +39,7 @@ public sealed record PeerOptions
 
     /// <summary>
     /// An HTTP proxy, as <c>http://host:port</c>, for the agents, brokers and sites that cannot be reached directly.
-    /// Pilots and the workers that this agent starts inherit it. Default none; <c>https_proxy</c> is not read.
+    /// The workers that this agent starts inherit it. Default none; <c>https_proxy</c> is not read.
     /// </summary>
     public string? Proxy { get; init; }
 

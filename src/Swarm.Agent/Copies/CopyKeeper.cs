@@ -27,8 +27,7 @@ internal sealed class CopyKeeper(
     internal bool Holds(CopySet set) => !IsRetiring && IsPlaceFor(set) && IsWhole(set);
 
     /// <summary>Whether a set may stay here. A gateway that keeps no copies passes on what it imports.</summary>
-    internal bool IsPlaceFor(CopySet set) =>
-        self.Capabilities.EndsMicros == 0 && (options.KeepCopies || set.Origin is not null);
+    internal bool IsPlaceFor(CopySet set) => options.KeepCopies || set.Origin is not null;
 
     /// <summary>Whether this agent has recorded a set, and can serve all of it.</summary>
     internal bool IsWhole(CopySet set) =>

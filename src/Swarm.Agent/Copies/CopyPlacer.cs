@@ -86,7 +86,7 @@ internal sealed class CopyPlacer(
 
         async Task RestoreAsync(CopySet set, HashSet<AgentId> others, Members members)
         {
-            // A pilot ranks last. The best-ranked keepers never drop a set, whatever the others do meanwhile.
+            // The best-ranked keepers never drop a set, whatever the others do meanwhile.
             Digest? own = keeper.IsPlaceFor(set) ? RankOf(set, self.Agent) : null;
             int better = others.Count(other => own is not { } rank || RankOf(set, other).CompareTo(rank) < 0);
             if (!keeper.IsRetiring && better >= members.CountOf(set))
@@ -112,8 +112,8 @@ internal sealed class CopyPlacer(
 
     private static Members MembersOf(AgentCore core, Instant now) => new(
         [
-            .. core.Queries.View.Members.Where(one => one.Agent != core.Self.Agent
-                && one.Capabilities.EndsMicros == 0 && !core.Queries.IsSuspected(one.Agent, now)),
+            .. core.Queries.View.Members
+                .Where(one => one.Agent != core.Self.Agent && !core.Queries.IsSuspected(one.Agent, now)),
         ],
         core.Queries.Copies);
 

@@ -243,7 +243,7 @@ internal sealed class ResultCopier(
 
     // A swarm of one host does no work for the usual second copy until another host has joined.
     private static int CountOf(AgentCore core) => core.Queries.Copies == ActivitySpec.UsualCopies
-        && core.Queries.View.Members.All(one => one.Agent == core.Self.Agent || one.Capabilities.EndsMicros > 0)
+        && core.Queries.View.Members.All(one => one.Agent == core.Self.Agent)
             ? 1 : core.Queries.Copies;
 
     // Only a member has read the whole log.

@@ -152,7 +152,7 @@ internal static class AgentComponents
         .AddSingleton(provider => new PidRegistry(provider.Get<AgentFolders>()))
         .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<PidRegistry>(), provider.Time())
         {
-            Skew = CreateSkew(provider, options),
+            Skew = CreateSkew(provider),
             Gpus = GpuPool.OfHost(options.Gpus),
         })
         .AddSingleton(provider => CreateKeepers(provider, options))
@@ -435,7 +435,6 @@ internal static class AgentComponents
                 GeneratedWorkCheck.RunAsync(reader, owner, activities, token),
             HasUntriedAgent = (activity, token) =>
                 reader.QueryAsync((core, _) => core.Queries.HasUntriedMember(activity, options.Id), token),
-            AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
             [
                 .. Sandbox.AccountFolders(), options.State, options.Socket,
@@ -483,7 +482,6 @@ internal static class AgentComponents
         ReplicaDirectory replicas = provider.Get<ReplicaDirectory>();
         AgentLifetime lifetime = provider.Get<AgentLifetime>();
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
-        PilotService pilots = provider.Get<PilotService>();
         PeerMessageFilter verifier = provider.Get<PeerMessageFilter>();
         PeerService incoming = provider.Get<PeerService>();
         GrpcPeerTransport outgoing = provider.Get<GrpcPeerTransport>();
@@ -513,7 +511,6 @@ internal static class AgentComponents
             StopRequested = lifetime.RequestStop,
             RequestRestart = token => provider.Get<AgentRestart>().RequestAsync(token),
             Workers = () => provider.Get<WorkerPool>().Sessions.Count(),
-            Pilots = () => pilots.Fleet?.Statuses ?? [],
         };
     }
 
@@ -534,10 +531,9 @@ internal static class AgentComponents
 
     private static ILogger<T> Logger<T>(this IServiceProvider provider) => provider.Get<ILogger<T>>();
 
-    private static SignalSkew CreateSkew(IServiceProvider provider, AgentOptions options)
+    private static SignalSkew CreateSkew(IServiceProvider provider)
     {
-        bool isInJob = options.Shift.For is not null || SignalSkew.IsInBatchJob(Environment.GetEnvironmentVariable);
-        SignalSkew skew = new(isInJob, provider.Time());
+        SignalSkew skew = new(SignalSkew.IsInBatchJob(Environment.GetEnvironmentVariable), provider.Time());
         provider.Get<AgentLifetime>().Interrupted.Register(skew.OnTerminated);
         return skew;
     }

@@ -45,8 +45,7 @@ internal sealed class AgentRestart(
     {
         const string Drain = "run 'swarm agent drain', and restart it when it is idle";
         bool isIdle = await reader.QueryAsync((core, _) => core.Queries.IsIdle, cancellationToken);
-        string? error = program is null || options.Shift.Lasts is not null
-                ? "it is a pilot, the agent of --local, or has shift.lasts; stop it and start another"
+        string? error = program is null ? "it is the agent of --local; stop it and start another"
             : !isIdle && keepers.HasFailed ? $"its programs have no keeper (see its log); {Drain}"
             : await program.GetRestartErrorAsync(options, cancellationToken);
         if (error is null && await FindUnadoptableAsync(cancellationToken) is { } lost)

@@ -13,10 +13,10 @@ using Swarm.Agent.Advising;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.Execution.Attempts;
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Workers.Allocations;
 
 namespace Swarm.Agent.Hosting;
 
@@ -28,9 +28,9 @@ public static class AgentServices
     /// <summary>Adds the agent's components, hosted services and endpoints.</summary>
     /// <param name="services">The services of a web host that uses Kestrel.</param>
     /// <param name="options">The configuration, which is validated when the host starts.</param>
-    /// <param name="pilots">Builds the command line of a pilot. Without it the agent starts no pilots.</param>
+    /// <param name="command">The words with which a worker's job starts this program; null for <c>swarm</c>.</param>
     public static IServiceCollection AddSwarmAgent(
-        this IServiceCollection services, AgentOptions options, IPilotProgram? pilots = null)
+        this IServiceCollection services, AgentOptions options, IReadOnlyList<string>? command = null)
     {
         services.AddSingleton<IValidateOptions<AgentOptions>, AgentOptionsValidator>();
         services.AddSingleton<IOptionsFactory<AgentOptions>>(provider =>
@@ -40,11 +40,7 @@ public static class AgentServices
         services.AddSingleton<TimeProvider>(new CoalescingTime(TimeProvider.System));
         services.AddSingleton<AgentLifetime>();
         services.TryAddSingleton<ISystemdNotifier, SystemdNotifier>();
-        if (pilots is not null)
-        {
-            services.AddSingleton(pilots);
-        }
-
+        services.AddSingleton(new WorkerCommand(command ?? ["swarm"]));
         AgentComponents.AddTo(services, options);
 
         services.AddSingleton<PolicyJournal>();
@@ -60,7 +56,6 @@ public static class AgentServices
         services.AddDeferred<ReplicationService>();
         services.AddDeferred<EventLogService>();
         services.AddDeferred<PluginService>();
-        services.AddDeferred<PilotService>();
         services.AddDeferred<WorkerService>();
         services.AddDeferred<ArchiveService>();
         services.AddDeferred<GatewayService>();

@@ -17,7 +17,6 @@ internal sealed class AgentSuspension(
     AgentOptions options,
     CoreService core,
     ActivityRunner runner,
-    PilotService pilots,
     ICoreReader reader,
     AgentMailbox mailbox,
     AgentRestart restart,
@@ -33,15 +32,13 @@ internal sealed class AgentSuspension(
     {
         CancellationToken none = CancellationToken.None;
         ShutdownRequest? stop = lifetime.Request;
-        if (program is null || (stop is null && !program.IsTerminated) || options.Shift.Lasts is not null
-            || !core.IsRunning
+        if (program is null || (stop is null && !program.IsTerminated) || !core.IsRunning
             || !runner.Unfinished.Any(run => stop is null ? run.OutlastsHost : run.Scope.Spec.StartsOnce))
         {
             return;
         }
 
         runner.Leaves = stop is null ? LeftWork.OutlastingHost : LeftWork.IrreplaceableResults;
-        await (pilots.Fleet?.EndAsync() ?? Task.CompletedTask);
         await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), none);
 
         // The core starts no further run once it has read that.

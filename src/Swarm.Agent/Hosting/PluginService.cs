@@ -74,7 +74,7 @@ internal sealed class PluginService(
         _facts = new LocalAgentInfo(
             options.Id,
             options.Endpoint,
-            options.Offer([.. usable, .. _movers.Offers], time.GetUtcNow()) with { ClusterPlugins = cluster });
+            options.Offer([.. usable, .. _movers.Offers]) with { ClusterPlugins = cluster });
     }
 
     // The worker groups, which stop after the core, still cancel their jobs through the plugins.

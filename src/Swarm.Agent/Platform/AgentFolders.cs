@@ -82,9 +82,6 @@ internal sealed class AgentFolders(string root)
     /// <summary>The plugins' private files.</summary>
     internal string Plugins => Path.Combine(Own, "plugins");
 
-    /// <summary>The enrolment credentials of pilots.</summary>
-    internal string Pilots => Path.Combine(Own, "pilots");
-
     /// <summary>The scripts, tokens and logs of the allocations of workers.</summary>
     internal string Workers => Path.Combine(Own, "workers");
 

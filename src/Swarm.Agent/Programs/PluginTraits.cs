@@ -9,6 +9,9 @@ internal static class PluginTraits
     /// <summary>Whether the plugin adds files after staging, before its first program.</summary>
     internal static bool AddsFiles(ActivitySpec spec) => spec.Plugin is "function" or "map";
 
+    /// <summary>Whether its programs reach each other over the network.</summary>
+    internal static bool ProgramsTalk(ActivitySpec spec) => spec.Plugin == "dask";
+
     /// <summary>Whether it starts no program, and at most renames its inputs.</summary>
     internal static bool StartsNoProgram(ActivitySpec spec) => spec.Plugin is "transfer" or "noop";
 

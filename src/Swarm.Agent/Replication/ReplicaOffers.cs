@@ -106,9 +106,9 @@ internal sealed class ReplicaOffers(
 
     private async Task<Replica> DescribeAsync(long requestMicros, CancellationToken cancellationToken)
     {
-        if (options.Through is not null || options.Shift.For is not null || options.Lab.Latencies is not null)
+        if (options.Through is not null || options.Lab.Latencies is not null)
         {
-            throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
+            throw Refuse("a lab agent or an agent behind a relay cannot be a replica: name another agent");
         }
 
         BrokerExecutable executable = await BrokerExecutable.FindAsync(options.Broker.ForReplica(), cancellationToken);

@@ -71,8 +71,7 @@ internal sealed class ReplicationPlanner(
             port,
             await offers.DescribeCandidacyAsync(cancellationToken));
         List<ReplicaCandidate?> trusted = [];
-        foreach (Member[] some in members.Where(one => one.Agent != identity.Self && one.Capabilities.EndsMicros <= 0)
-            .Chunk(CallsAtOnce))
+        foreach (Member[] some in members.Where(one => one.Agent != identity.Self).Chunk(CallsAtOnce))
         {
             trusted.AddRange(await Task.WhenAll(some.Select(one => AskAsync(one, port, cancellationToken))));
         }

@@ -75,11 +75,10 @@ internal sealed class SiteRunner(SiteContext context, SiteSessions sessions, Sit
         ]);
     }
 
-    // Perhaps only one agent may open connections, so the last gateway has every other turn. Pilots soon leave.
+    // Perhaps only one agent may open connections, so the last gateway has every other turn.
     private static MemberKey Whose(long turn, SiteLink link, MemberView view)
     {
-        Member[] lasting = [.. view.Members.Where(member => member.Capabilities.EndsMicros == 0)];
-        IReadOnlyList<Member> members = lasting.Length > 0 ? lasting : view.Members;
+        IReadOnlyList<Member> members = view.Members;
         return view.Find(link.Gateway.Agent) is not { } last ? members[(int)(turn % members.Count)].Key
             : turn % 2 == 0 ? last.Key
             : members[(int)(turn / 2 % members.Count)].Key;

@@ -32,8 +32,6 @@ internal sealed record WaitRule(string Id, WaitKind Kind, string Problem, string
             "Restart the unreachable agents, or repair the network between them", true),
         new("worker-group-failing", WaitKind.WorkerGroup, "the worker group gets no nodes",
             "Correct the group; 'swarm worker list' at its agent has the whole reason", true),
-        new("waiting-for-pilot", WaitKind.Pilot, "no pilot job has started",
-            "Check the pilot jobs in the batch system"),
         new("retry-delay", WaitKind.Retry, "the delay before the retry has not passed", "Wait for the retry"),
         new("concurrency-limit", WaitKind.Limit, "a concurrency limit is in use",
             "Wait for the activities that hold it, or raise it with .Limit(name, max)"),

@@ -44,7 +44,7 @@ internal static class AgentHost
             AgentTelemetry.AddTo(builder, telemetry, options.Name);
         }
 
-        builder.Services.AddSwarmAgent(options, new PilotScriptWriter(configuration));
+        builder.Services.AddSwarmAgent(options, Sdk.SelfExecutable.CommandPrefix());
         if (program is not null)
         {
             builder.Services.AddSingleton(program);

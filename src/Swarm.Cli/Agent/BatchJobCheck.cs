@@ -74,19 +74,19 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
             ];
         }
 
-        DoctorFinding ForPilots(string check, string problem) => options.Pilots.By is { Length: > 0 }
-            ? DoctorFinding.Error(check, problem) : DoctorFinding.Note(check, $"{problem} (only pilots need this)");
+        DoctorFinding ForWorkers(string check, string problem) => options.Workers.Groups.Any(group => group.By is not null)
+            ? DoctorFinding.Error(check, problem) : DoctorFinding.Note(check, $"{problem} (only workers need this)");
         return
         [
             DoctorFinding.Ok(Job, $"job {id} ran on {node}"),
             DoctorFinding.Ok(Folder, $"{node} reads and writes {options.Fabric.Root}"),
             connection == "0" ? DoctorFinding.Ok("way back", $"{node} reaches {endpoint}")
                 : connection == "127" ? DoctorFinding.Note("way back", $"not checked: {node} lacks bash or timeout")
-                : ForPilots(
+                : ForWorkers(
                     "way back",
                     $"{node} cannot connect to {endpoint}; set 'listen' and 'advertise' to an address that the nodes "
                     + "reach, and open the port"),
-            program == "0" ? DoctorFinding.Ok("swarm on nodes", $"it starts on {node}") : ForPilots(
+            program == "0" ? DoctorFinding.Ok("swarm on nodes", $"it starts on {node}") : ForWorkers(
                 "swarm on nodes",
                 $"it ends with code {program} on {node}; install Swarm and .NET in a folder that the nodes share"),
         ];
@@ -137,6 +137,7 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
     }
 
     private Dictionary<string, string> OptionsOfJob(AgentOptions options) =>
-        (options.Pilots.By == System ? options.Pilots.With : []).Concat(With).Select(option => option.Split('=', 2))
+        (options.Workers.Groups.FirstOrDefault(group => group.By == System)?.With ?? []).Concat(With)
+            .Select(option => option.Split('=', 2))
             .GroupBy(pair => pair[0]).ToDictionary(same => same.Key, same => same.Last().ElementAtOrDefault(1) ?? "");
 }

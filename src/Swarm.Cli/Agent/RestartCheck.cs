@@ -50,7 +50,7 @@ internal static class RestartCheck
         }
 
         _ = options.Record is { } record ? AgentHost.RequireNew(Path.GetFullPath(record)) : null;
-        StartCheck.Run(options, time);
+        StartCheck.Run(options);
         MoverTools tools = new(new HostProcessRunner(), options.Fabric.StallTimeout, time);
         await OfferedMovers.OfAsync(options.Movers, tools, cancellationToken);
     }

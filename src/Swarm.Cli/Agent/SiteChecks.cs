@@ -7,7 +7,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Checks the site's optional features: its batch system, its workflow tools and pilot support.</summary>
+/// <summary>Checks the site's optional features: its batch system and its workflow tools.</summary>
 internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext context)
 {
     private const string Batch = "batch system";
@@ -49,7 +49,7 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
                 ? DoctorFinding.Error(Batch, what) : DoctorFinding.Note(Batch, what));
         }
 
-        return options.Pilots.By is { Length: > 0 } by ? [.. findings, Pilots(by, findings)] : findings;
+        return findings;
     }
 
     // An agent refuses to start if any plugin name is invalid. Load them one by one to report each.
@@ -74,18 +74,6 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
 
         return (plugins, wrong);
     }
-
-    private DoctorFinding Pilots(string by, List<DoctorFinding> findings) =>
-        !findings.Any(one => one.Check == $"{Batch} {by}")
-            ? DoctorFinding.Error("pilots", $"'{by}' is not available here: set 'pilots.by' to a working batch system")
-            : EnrolmentAdmin.OfIssuer(config.StateFolder, context.Time) is { } admin
-                ? admin.Report.NotAfter > context.Time.GetUtcNow()
-                    ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {admin.Report.NotAfter:u}")
-                    : DoctorFinding.Error("pilots", $"the issuer grant of {config.Name} has expired: {Remedy}")
-                : DoctorFinding.Note(
-                    "pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
-
-    private string Remedy => $"run 'swarm ca delegate {config.Name}' on the host with the CA folder";
 
     // Plugins get a temporary folder, because the agent may be running or may not exist yet.
     private async Task<PluginReport> ProbeAsync(IActivityPlugin plugin, CancellationToken cancellationToken)

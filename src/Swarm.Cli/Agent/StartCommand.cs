@@ -103,9 +103,7 @@ internal static class StartCommand
         PidFile.OfThisProcess.Write(config.StateFolder);
         try
         {
-            // A pilot's programs end with its batch job.
-            AgentProgram? program = settings.Shift.For is null ? new(options.Arguments) : null;
-            await HostAsync(config, program, context, cancellationToken);
+            await HostAsync(config, new AgentProgram(options.Arguments), context, cancellationToken);
             return ExitCode.Done;
         }
         finally

@@ -99,11 +99,5 @@ internal static class StatusCommand
             new("attempt", "attempt", run => Cell.Of(run.Attempt), IsNumber: true),
             new("state", "state", run => Cell.Of(run.State)),
             new("ageMicros", "elapsed", run => Cell.Of(run.Age), IsNumber: true)))
-        .Table("pilots", "pilots", Grid.Of(
-            agent.Pilots,
-            new Column<Pilot>("agent", "agent", pilot => Cell.Of(pilot.Agent)),
-            new("job", "job", pilot => Cell.Of(pilot.Job)),
-            new("state", "state", pilot => Cell.Of(pilot.State)),
-            new("note", "note", pilot => Cell.Reason(pilot.Note))))
         .WithQuiet(agent.State);
 }

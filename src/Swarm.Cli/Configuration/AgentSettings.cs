@@ -159,11 +159,9 @@ internal sealed class AgentSettings
         }
     }
 
-    // A pilot's own paths are expanded on its host. Variables and flags have been through a shell, which leaves only a
-    // tilde after '='.
+    // Variables and flags have been through a shell, which leaves only a tilde after '='.
     private Setting Expanded(Setting setting)
     {
-        bool isOfPilot = setting.Key.StartsWith("Pilots:", StringComparison.Ordinal);
         if (setting is not { Template: null, Value: { Length: > 0 } path } || !PathTemplate.IsPath(setting.Key))
         {
             return setting;
@@ -171,9 +169,8 @@ internal sealed class AgentSettings
 
         try
         {
-            string template = setting.Source <= SettingSource.File || isOfPilot ? path : path.Replace("$", "$$");
-            string expanded = isOfPilot ? PathTemplate.ForShell(template) : PathTemplate.Expand(template, _variable);
-            return isOfPilot ? setting : setting with { Value = expanded, Template = template };
+            string template = setting.Source <= SettingSource.File ? path : path.Replace("$", "$$");
+            return setting with { Value = PathTemplate.Expand(template, _variable), Template = template };
         }
         catch (FormatException bad)
         {

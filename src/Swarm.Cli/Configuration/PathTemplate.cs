@@ -13,7 +13,7 @@ internal static partial class PathTemplate
     private static readonly string[] s_names =
     [
         "State", "Socket", "Record", "Plugins", "Programs", "Executable", "Executables", "Data", "SandboxShows",
-        "SandboxHides", "Latencies", "Losses", "Scratch", "Program", "Home", "Paths",
+        "SandboxHides", "Latencies", "Losses", "Program", "Home", "Paths",
     ];
 
     /// <summary>Whether a key, in the spelling of the options, holds a path.</summary>
@@ -29,12 +29,6 @@ internal static partial class PathTemplate
             : variable(part.Text) is { Length: > 0 } value ? value
             : throw new FormatException(
                 $"the variable {Printable.Of(part.Text, 60)} is not set; set it, or write $$ for a dollar sign")));
-
-    /// <summary>A word that a POSIX shell on another host expands in the same way.</summary>
-    /// <exception cref="FormatException">The template is malformed.</exception>
-    internal static string ForShell(string template) =>
-        string.Concat(
-            Parts(template).Select(part => part.IsVariable ? $"\"${{{part.Text}:?}}\"" : ShellWords.Quote(part.Text)));
 
     private static IEnumerable<(bool IsVariable, string Text)> Parts(string template) =>
         Part().Matches(template).Select(match => match.Value switch

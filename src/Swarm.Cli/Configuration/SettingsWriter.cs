@@ -19,13 +19,12 @@ internal static partial class SettingsWriter
             : LinesOf(child).Select(line => $"  {line}").Prepend(head);
     });
 
-    // The paths of pilots are expanded on their hosts, and those of rules are not relative to the current folder.
+    // The paths of rules are not relative to the current folder.
     private static string ValueOf(string key, string value)
     {
         string[] words = [.. key.Split(':').Where(word => !word.All(char.IsAsciiDigit))];
         bool isExpanded = PathTemplate.IsPath(key);
-        if (words[0] == "Pilots" || value.Length == 0
-            || !(isExpanded || words[^1] is "BackupFolder" or "ReplicaExecutable"))
+        if (value.Length == 0 || !(isExpanded || words[^1] is "BackupFolder" or "ReplicaExecutable"))
         {
             return value;
         }

@@ -22,7 +22,7 @@ internal static class LocalSettings
         nameof(AgentOptions.Through), nameof(AgentOptions.Relays), nameof(AgentOptions.Join),
         nameof(AgentOptions.SecretFile), nameof(AgentOptions.AcceptDataLoss), nameof(AgentOptions.Aliases),
         nameof(AgentOptions.Allow), nameof(AgentOptions.Record), nameof(AgentOptions.Pool),
-        nameof(AgentOptions.Pilots), nameof(AgentOptions.Shift), nameof(AgentOptions.Lab), "Broker:Port",
+        nameof(AgentOptions.Lab), "Broker:Port",
         nameof(AgentOptions.Workers),
         nameof(AgentOptions.Metrics),
     ];

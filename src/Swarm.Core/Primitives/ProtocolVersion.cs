@@ -215,6 +215,9 @@ public static class ProtocolVersion
     /// <summary>A snapshot rewrites a pack of the archive without the campaigns that have left it.</summary>
     public const int RewrittenPacks = 25;
 
+    /// <summary>Workers also run Snakemake, CWL, Dask and Parsl.</summary>
+    public const int WorkerEngines = 25;
+
     /// <summary>
     /// The version of the previous release, which is the oldest under which this build works. On an older log an agent
     /// only joins and activates a newer version.

@@ -113,16 +113,6 @@ public sealed partial class CoreQueries
         string? GetRefusalReason(Member member) => _authorizer.GetRefusalReason(member, campaign.Owner, spec)
             ?? _authorizer.GetLifetimeRefusalReason(member.Capabilities, campaign.Graph, index, brokerMicros);
         Member[] eligible = [.. _state.View.Members.Where(member => GetRefusalReason(member) is null)];
-        if (eligible.Length == 0
-            && _state.View.Members.FirstOrDefault(member => CanPilotsRun(member, campaign.Owner, spec)) is { } sender)
-        {
-            yield return StatusNote.Of(
-                $"it waits for a pilot of {sender.Agent}: 'swarm agent status' there shows them",
-                WaitKind.Pilot,
-                sender.Agent.Text);
-            yield break;
-        }
-
         if (eligible.Length == 0)
         {
             StatusNote none = Stalls.NoAgentFor(campaign.Owner, spec);

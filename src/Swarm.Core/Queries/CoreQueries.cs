@@ -290,48 +290,11 @@ public sealed partial class CoreQueries
         && EligibleMembers.Others(campaign, activity.Index, View, _state.Ledger.Silent)
             .Any(member => member.Agent != self);
 
-    /// <summary>Why neither a member nor its pilots would run an owner's activity; null if one would.</summary>
+    /// <summary>Why a member would not run an owner's activity; null if it would.</summary>
     public string? GetRefusalReason(Member member, CampaignOwner owner, ActivitySpec activity) =>
-        CanPilotsRun(member, owner, activity) ? null : _authorizer.GetRefusalReason(member, owner, activity);
+        _authorizer.GetRefusalReason(member, owner, activity);
 
     /// <summary>Why an agent with these capabilities denies a user a path; null if it is allowed.</summary>
     public string? GetReadRefusalReason(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
         _authorizer.Data.GetReadRefusalReason(self, own, at, reader);
-
-    /// <summary>
-    /// The total millicores of the ready activities that a pilot with these capabilities could run, up to a maximum.
-    /// </summary>
-    public long GetDemandMilliCores(Capabilities offered, long max)
-    {
-        long wanted = 0;
-        ReadyScan scan = _state.Ledger.Ready.ScanAll();
-        foreach (ReadyActivity ready in scan.Activities.Take(BidBuilder.MaxEvaluated))
-        {
-            CampaignRecord campaign = _state.Ledger.Find(ready.Campaign)!;
-            ActivitySpec spec = campaign.Spec(ready.Index);
-            if (MayRun(offered, campaign.Owner, spec)
-                && _authorizer.GetLifetimeRefusalReason(offered, campaign.Graph, ready.Index, 0) is null)
-            {
-                // Pilots are not requested for more than a concurrency limit lets run.
-                scan.TakePlaces(campaign, ready.Index);
-                wanted += Math.Max(1, spec.Resources.MilliCores);
-            }
-
-            if (wanted >= max)
-            {
-                return max;
-            }
-        }
-
-        return wanted;
-    }
-
-    private bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>
-        member.Capabilities.Pilots?.From(member.Capabilities) is { } offered
-        && MayRun(offered, owner, activity)
-        && offered.GetLifetimeRefusalReason((long)(activity.TimeLimit?.TotalMicroseconds ?? 0), 0) is null;
-
-    private bool MayRun(Capabilities pilot, CampaignOwner owner, ActivitySpec activity) =>
-        pilot.CanRun(default, owner, activity)
-        && _authorizer.Data.GetRefusalReason(default, pilot, owner, activity) is null;
 }

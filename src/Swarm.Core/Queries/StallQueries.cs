@@ -225,7 +225,7 @@ public sealed class StallQueries
             return ("it is draining", $"run 'swarm agent drain {member.Agent} --resume'");
         }
 
-        if (member.Capabilities is not { Pilots: null, Workers: { } workers } || !WorkerShape.IsProgram(spec)
+        if (member.Capabilities is not { Workers: { } workers } || !workers.Takes(spec)
             || workers.LeavesToAgent(spec, member.Capabilities.Resources))
         {
             return null;

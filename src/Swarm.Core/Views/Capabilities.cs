@@ -34,10 +34,10 @@ public sealed record Capabilities(
     /// <summary>Its authorisation policy.</summary>
     public AllowPolicy Allow { get; init; } = AllowPolicy.AllUsers;
 
-    /// <summary>When it will leave, in broker time (microseconds since 1970); 0 if it has no end time.</summary>
+    /// <summary>For a pilot in a log of 0.5.0 or earlier, the end of its job in broker time; else 0.</summary>
     public long EndsMicros { get; init; }
 
-    /// <summary>The capabilities of the pilots that it can launch; null if it has none.</summary>
+    /// <summary>The pilots that it could launch, in a log of 0.5.0 or earlier; else null.</summary>
     public PilotOffer? Pilots { get; init; }
 
     /// <summary>Its workers; null if it has none. The state adds them to the view, whose digest omits them.</summary>
@@ -78,7 +78,7 @@ public sealed record Capabilities(
 
     /// <summary>Why an agent that leaves programs to its workers refuses one; otherwise null.</summary>
     internal string? GetExclusionReason(CampaignOwner owner, ActivitySpec activity) =>
-        Workers is { IsExclusive: true } && WorkerShape.IsProgram(activity)
+        Workers is { IsExclusive: true } && Workers.Takes(activity)
         && Workers.GetRefusalReason(owner, activity) is { } why ? $"it runs programs only on workers, and {why}" : null;
 
     private string? FindObstacle(AgentId self, CampaignOwner? owner, ActivitySpec activity)

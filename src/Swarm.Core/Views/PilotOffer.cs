@@ -1,7 +1,8 @@
 namespace Swarm.Core.Views;
 
 /// <summary>
-/// The capabilities of a pilot: a temporary agent that another agent launches when there is work for it.
+/// The capabilities of a temporary agent that another one launched as a batch job. Only the replay of a log of 0.5.0 or
+/// earlier meets one.
 /// </summary>
 /// <param name="Plugins">The names of its plugins.</param>
 /// <param name="Resources">The total resources available to its runs.</param>

@@ -27,6 +27,9 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
     /// <summary>The latest shapes that this incarnation no longer offers. The state adds them.</summary>
     internal IReadOnlyList<WorkerShape> Withdrawn { get; init; } = [];
 
+    /// <summary>Whether it was made under a protocol in which workers run no engines. The state sets that.</summary>
+    internal bool LacksEngines { get; init; }
+
     /// <summary>Why a shape's group gets no workers, as a sentence that names it; null if nothing is wrong.</summary>
     internal StatusNote? ProblemOf(WorkerShape shape) => Problems.FirstOrDefault(one => one.Group == shape.Group)
         is not { } problem ? null : StatusNote.Of(
@@ -35,22 +38,29 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
             problem.IsSuspended ? WaitKind.SuspendedWorkers : WaitKind.WorkerGroup);
 
     /// <summary>The offer as the log keeps it under a protocol version.</summary>
-    internal WorkerOffer AsKnownIn(int protocol) => protocol >= ProtocolVersion.TypedStatus ? this : this with
+    internal WorkerOffer AsKnownIn(int protocol) => this with
     {
-        Problems = protocol < ProtocolVersion.WorkerGroups
-            ? [] : [.. Problems.Select(one => GroupProblem.Read(one.Group, one.Text))],
+        LacksEngines = protocol < ProtocolVersion.WorkerEngines,
+        Problems = protocol >= ProtocolVersion.TypedStatus ? Problems
+            : protocol < ProtocolVersion.WorkerGroups ? []
+            : [.. Problems.Select(one => GroupProblem.Read(one.Group, one.Text))],
     };
+
+    /// <summary>Whether an activity is of a kind that its workers run.</summary>
+    internal bool Takes(ActivitySpec activity) =>
+        WorkerShape.IsProgram(activity) && !(LacksEngines && WorkerShape.IsEngine(activity));
 
     /// <summary>Whether an agent with some resources may run an activity on its own cores.</summary>
     internal bool LeavesToAgent(ActivitySpec activity, Resources own) => activity.Placement.Group is null
-        && activity.Resources.FitsIn(own) && !(IsExclusive && WorkerShape.IsProgram(activity));
+        && activity.Resources.FitsIn(own) && !(IsExclusive && Takes(activity));
 
     internal bool CanRun(CampaignOwner? owner, ActivitySpec activity) =>
-        Shapes.Any(shape => shape.CanRun(owner, activity));
+        Takes(activity) && Shapes.Any(shape => shape.CanRun(owner, activity));
 
     /// <summary>Why no worker can run an activity; null if one can.</summary>
     internal string? GetRefusalReason(CampaignOwner? owner, ActivitySpec activity) => CanRun(owner, activity) ? null
         : Shapes.Count == 0 ? "no worker has connected yet"
+        : LacksEngines && WorkerShape.IsEngine(activity) ? "its workers run no engines until all agents are upgraded"
         : string.Join(", and ", Shapes
             .Select(shape => $"its workers '{Printable.Of(shape.Group, 40)}' {shape.GetRefusalReason(owner, activity)}")
             .Distinct().Take(MaxNamed));
@@ -59,6 +69,7 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
     internal bool Covers(WorkerOffer earlier) => earlier.Shapes.All(old => Shapes.Any(shape => shape.Covers(old)));
 
     internal bool IsSameAs(WorkerOffer? other) =>
-        other is not null && (Total, IsExclusive) == (other.Total, other.IsExclusive)
+        other is not null
+        && (Total, IsExclusive, LacksEngines) == (other.Total, other.IsExclusive, other.LacksEngines)
         && Shapes.SequenceEqual(other.Shapes) && Problems.SequenceEqual(other.Problems);
 }

@@ -21,16 +21,21 @@ public sealed record WorkerShape(string Group, Resources Resources)
     public long LifetimeMicros { get; init; }
 
     /// <summary>Whether an activity's plugin only starts programs, which a worker can do for it.</summary>
-    public static bool IsProgram(ActivitySpec activity) =>
-        activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null, Steers: null };
+    public static bool IsProgram(ActivitySpec activity) => IsEngine(activity)
+        || activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null, Steers: null };
+
+    /// <summary>Whether it is a workflow that runs on one node. The client of another Dask cluster is not.</summary>
+    internal static bool IsEngine(ActivitySpec activity) => EngineProjects.IsEngine(activity.Plugin)
+        || activity.Plugin == "parsl" || (activity.Plugin == "dask" && !activity.Options.ContainsKey("scheduler"));
 
     /// <summary>The wall time that an activity needs in one piece, as far as its author has said so.</summary>
     internal static long DeclaredMicros(ActivitySpec activity) => activity.Checkpoint is not null ? 0
         : (long)((activity.TimeLimit ?? activity.ExpectedTime)?.TotalMicroseconds ?? 0);
 
-    /// <summary>Whether an activity uses software that the agent finds or builds on its own file system.</summary>
-    internal static bool NeedsSharing(ActivitySpec activity) => activity.Options.Count > 0
-        && (EnvironmentOptions.HasConda(activity) || activity.Options.ContainsKey(EnvironmentOptions.Modules));
+    /// <summary>Whether an activity uses software on the agent's file system, or files that it reads meanwhile.</summary>
+    internal static bool NeedsSharing(ActivitySpec activity) => activity.Plugin is "dask" or "parsl"
+        || (activity.Options.Count > 0
+            && (EnvironmentOptions.HasConda(activity) || activity.Options.ContainsKey(EnvironmentOptions.Modules)));
 
     /// <summary>Whether it can run an activity; a null owner stands for any.</summary>
     public bool CanRun(CampaignOwner? owner, ActivitySpec activity) =>
@@ -45,13 +50,14 @@ public sealed record WorkerShape(string Group, Resources Resources)
         other.Resources.FitsIn(Resources) && this == other with { Resources = Resources };
 
     private string? BrokenTerm(CampaignOwner? owner, ActivitySpec activity) =>
-        !IsProgram(activity) ? "run only the plugins shell, python, function and map"
+        !IsProgram(activity) ? "run only programs, functions, task arrays and workflow engines"
         : activity.Placement.Group is { } named && named != Group ? "are not the group that it names"
         : Owner.Length > 0 && owner is not null && owner.Name != Owner ? "are for another owner"
         : !GetsKeptData && activity.StaysAtSite ? "get no data that stays at the site, unless 'keptData' allows it"
         : !GetsSecrets && activity.Options.ContainsKey(EnvironmentOptions.Secrets)
             ? "get no secrets, unless 'secrets' allows it"
-        : !IsShared && NeedsSharing(activity) ? "need the agent's file system for conda and modules; use a container"
+        : !IsShared && NeedsSharing(activity)
+            ? "need the agent's file system for Dask, Parsl, conda and modules; for the last two, use a container"
         : LifetimeMicros > 0 && DeclaredMicros(activity) > LifetimeMicros
             ? "end sooner than it may take; raise their 'walltime', or give it a checkpoint"
         : null;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Swarm.Model;
+using Swarm.Plugins.Batch;
 using Swarm.Plugins.Python;
 using Swarm.Plugins.Shell;
 
@@ -178,6 +179,8 @@ internal sealed class DaskCluster : IAsyncDisposable
     {
         try
         {
+            // The scheduler may run on a worker's host.
+            SharedFiles.Revalidate(SchedulerFile);
             using JsonDocument file = JsonDocument.Parse(File.ReadAllBytes(SchedulerFile));
             Address = file.RootElement.GetProperty("address").GetString()!;
             return true;

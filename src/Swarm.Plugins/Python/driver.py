@@ -5,6 +5,7 @@
     port ADDRESS                     says on which port a running scheduler serves its counters
 """
 import contextlib
+import functools
 import json
 import os
 import re
@@ -152,8 +153,8 @@ def run_all(path):
     job["environment"] = dict(os.environ)
     with starts_recorded(job), Client() as client, open(job["journal"], "a", encoding="utf-8") as journal:
         elements = job.pop("elements")
-        shared = client.scatter(job, broadcast=True)
-        futures = client.map(run, list(elements), list(elements.values()), job=shared, pure=False)
+        # Scattered data would be lost with a worker.
+        futures = client.map(functools.partial(run, job=job), list(elements), list(elements.values()), pure=False)
         for future, ended in as_completed(futures, with_results=True):
             note(journal, *ended)
             future.release()

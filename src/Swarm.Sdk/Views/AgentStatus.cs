@@ -24,9 +24,6 @@ public sealed record AgentStatus(
     string Socket, int ProcessId, TimeSpan Uptime, BrokerStatus Broker, int Running, int Queued, Resources Offered,
     Resources Used, long MemoryBytes, IReadOnlyList<RunningActivity> Runs, AgentCounters Counters)
 {
-    /// <summary>The pilot agents that it submitted to a batch system.</summary>
-    public IReadOnlyList<Pilot> Pilots { get; init; } = [];
-
     /// <summary>Which of the results that it keeps have too few copies, and why; empty if none has.</summary>
     public string MissingCopies { get; init; } = "";
 

@@ -44,7 +44,6 @@ internal static class AgentMapper
             Dropped = [.. wire.Dropped.Select(one => KeyValuePair.Create(one.Reason, (long)one.Count))],
         })
     {
-        Pilots = [.. wire.Pilots.Select(one => new Views.Pilot(one.Agent, one.Job, one.State, one.Note))],
         Lab = wire.Lab,
         MissingCopies = wire.MissingCopies,
         Protocol = wire.Protocol,

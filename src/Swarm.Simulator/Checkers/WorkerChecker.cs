@@ -21,7 +21,7 @@ internal sealed class WorkerChecker
             && (_offers.GetValueOrDefault(key)?.Shapes ?? []) is var before
             && (queries.Protocol >= ProtocolVersion.WorkerGroups || Covers(offer, before)))
         {
-            _offers[key] = offer;
+            _offers[key] = offer with { LacksEngines = queries.Protocol < ProtocolVersion.WorkerEngines };
             if (queries.View.Find(entry.Author)!.Capabilities.WithWithdrawn.Workers is { } all && !Covers(all, before))
             {
                 return $"a voter no longer knows a shape of workers that {entry.Author} has offered";

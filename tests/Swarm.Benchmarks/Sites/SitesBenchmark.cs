@@ -14,9 +14,6 @@ internal static class SitesBenchmark
         ("map", FlowsBenchmark.MapAsync),
         ("dask", FlowsBenchmark.DaskAsync),
         ("isolation", FlowsBenchmark.IsolationAsync),
-        ("pilots.brief", BatchBenchmark.BriefAsync),
-        ("pilots.jobs", BatchBenchmark.JobsAsync),
-        ("pilots.seconds", BatchBenchmark.SecondsAsync),
         ("arrays", BatchBenchmark.ArrayAsync),
     ];
 

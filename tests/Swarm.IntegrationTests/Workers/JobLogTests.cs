@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Workers.Allocations;
 using Swarm.Agent.Workers.Pool;
 using Swarm.IntegrationTests.Execution;
 using Xunit;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Pilots;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
@@ -25,7 +24,6 @@ public sealed class AgentYamlTests : IDisposable
     [InlineData("plugins: shell, ~/p.dll", "Plugins:1", "/users/ann/p.dll")]
     [InlineData("movers.ssh:\n  keyFile: ~/.ssh/id", "Movers:Ssh:KeyFile", "/users/ann/.ssh/id")]
     [InlineData("tags: [$SCRATCH]", "Tags:0", "$SCRATCH")]
-    [InlineData("pilots.scratch: $NODE_TMP", "Pilots:Scratch", "$NODE_TMP")]
     [InlineData("fabric.transferSlots: 8", "Fabric:TransferSlots", "8")]
     [InlineData("name: hpc\u00A0\r\nport: 0\r\n", "Name", "hpc")]
     [InlineData("allow:\n- &a {owners: [x], cores: 1}\n- cores: 2\n  <<: *a", "Allow:1:Cores", "2")]
@@ -40,10 +38,9 @@ public sealed class AgentYamlTests : IDisposable
     [Theory]
     [InlineData("name: a\nstate: $UNSET/x", ":2: in 'state', the variable UNSET is not set")]
     [InlineData("state: ~bob/x", ":1: in 'state', '~USER' is not expanded")]
-    [InlineData("pilots.scratch: ${A:-/tmp}", "only ${NAME} is expanded")]
+    [InlineData("state: ${A:-/tmp}", "only ${NAME} is expanded")]
     [InlineData("name: a\ntags: [a]\nfabric:\n\ttransferSlots: 8", ":4: the line is indented with a tab")]
     [InlineData("fabric:\ntransferSlots: 8", ":2: 'transferSlots' follows the empty section 'fabric' at agent.yaml:1")]
-    [InlineData("pilots:\ncores: 8", ":2: 'cores' follows the empty section 'pilots'")]
     [InlineData("name: a\nadvertise: [fd00::1]:7411", ":2: an IPv6 address needs quotes")]
     [InlineData("join:\n- [fd00::1]:7411", ":2: an IPv6 address needs quotes")]
     [InlineData("listen: ::\nport: 1", ":1: an IPv6 address needs quotes")]
@@ -97,26 +94,6 @@ public sealed class AgentYamlTests : IDisposable
         Assert.All(cases, one => Assert.Contains(
             one.Limit, Assert.Throws<HostConfigurationException>(() => Read(one.Yaml)).Message,
             StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_pilot_expands_its_paths_on_its_own_host()
-    {
-        AgentSettings settings = Read("movers.ssh.keyFile: ~/a $$b;c\npilots.scratch: $NODE_TMP/x");
-        string script = new PilotScriptWriter(settings.Configuration).ScriptOf(
-            new PilotStart(AgentId.Parse("p"), "token", settings.Get("Pilots:Scratch"), []));
-        Directory.CreateDirectory(Path.Combine(_folder.FullName, "x"));
-
-        string prologue = script[..script.IndexOf("trap", StringComparison.Ordinal)];
-        using Process shell = Process.Start(
-            new ProcessStartInfo("/bin/sh", ["-c", prologue + "echo \"$SWARM_MOVERS__SSH__KEYFILE $home\""])
-            {
-                Environment = { ["HOME"] = "/node/ann", ["NODE_TMP"] = _folder.FullName },
-                RedirectStandardOutput = true,
-            })!;
-
-        Assert.StartsWith($"/node/ann/a $b;c {_folder.FullName}/x/swarm-", await shell.StandardOutput.ReadToEndAsync(),
-            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,10 +12,11 @@ public sealed class BatchJobCheckTests
     [InlineData("n1 1 127", null, "")]
     [InlineData("n1 0 0", "slurm", "")]
     [InlineData("n1 124 127", "slurm", "way back, swarm on nodes")]
-    public void Only_what_the_agent_needs_is_an_error(string? lines, string? pilots, string errors)
+    public void Only_what_the_agent_needs_is_an_error(string? lines, string? system, string errors)
     {
-        DoctorFinding[] findings = BatchJobCheck.Describe(
-            new AgentOptions { Pilots = new PilotOptions { By = pilots } }, "7", "login1:7411", lines?.Split(' '));
+        AgentOptions options = new() { Workers = new() { Groups = [new() { Name = "cpu", By = system }] } };
+
+        DoctorFinding[] findings = BatchJobCheck.Describe(options, "7", "login1:7411", lines?.Split(' '));
 
         Assert.Equal(errors, string.Join(", ", findings.Where(one => one.Verdict == Tone.Bad).Select(one => one.Check)));
     }

@@ -22,8 +22,7 @@ public sealed class SetupTests : IDisposable
     {
         ResolvedAgentConfig saved = await SaveAsync(
             "name=hpc", "fabric.root=/a $b/\"c\\: #é", "grace=36h", "tags=null,no", "advertise=[fd00::1]:7411",
-            "allow.0.owners=@founder,*", "allow.0.data=raw", "allow.1.owners=ann", "pilots.scratch=$TMPDIR",
-            "plugins=shell");
+            "allow.0.owners=@founder,*", "allow.0.data=raw", "allow.1.owners=ann", "plugins=shell");
 
         Assert.Equal(
             saved.Settings.Effective.Select(one => (one.Key, one.Value)),

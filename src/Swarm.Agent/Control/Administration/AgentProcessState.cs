@@ -1,4 +1,3 @@
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.Control.Administration;
@@ -61,8 +60,6 @@ internal sealed class AgentProcessState
 
     /// <summary>The number of its workers.</summary>
     internal required Func<int> Workers { get; init; }
-
-    internal required Func<IReadOnlyList<PilotStatus>> Pilots { get; init; }
 
     internal bool IsStopping { get; set; }
 }

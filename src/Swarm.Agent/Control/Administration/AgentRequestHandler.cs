@@ -88,8 +88,6 @@ internal sealed class AgentRequestHandler(
 
         reply.RequestsRefused = Interlocked.Read(ref _refused);
         reply.EntriesIgnored = (ulong)state.EntriesIgnored();
-        reply.Pilots.AddRange(state.Pilots().Select(one =>
-            new V1.Pilot { Agent = one.Agent.Text, Job = one.Job, State = one.State, Note = one.Note }));
         if (await state.ClockAhead(cancellationToken) is { } ahead)
         {
             reply.BrokerAheadMicros = (long)ahead.TotalMicroseconds;
@@ -211,7 +209,6 @@ internal sealed class AgentRequestHandler(
         (int Count, string Noun)[] kinds =
         [
             (isJob[false].Count(), "running program"), (isJob[true].Count(), "batch job"), (state.Workers(), "worker"),
-            (state.Pilots().Count, "pilot"),
         ];
         return string.Join(
             ", ",

@@ -33,10 +33,10 @@ internal sealed class CopiesRequestHandler(ICoreReader reader, SubmissionHandler
 
     private static string? GetProblem(CoreQueries queries, int count)
     {
-        int agents = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0);
+        int agents = queries.View.Members.Count;
         return count is < 1 or > ActivitySpec.MaxCopies ? $"the count must be 1 to {ActivitySpec.MaxCopies}"
             : count > Math.Max(ActivitySpec.UsualCopies, agents)
-                ? $"{count} copies need {count} agents, and the swarm has {agents} apart from pilots: start more "
+                ? $"{count} copies need {count} agents, and the swarm has {agents}: start more "
                     + "agents, or set a lower count"
             : null;
     }

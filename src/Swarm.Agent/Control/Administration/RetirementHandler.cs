@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Copies;
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
@@ -66,15 +65,11 @@ internal sealed class RetirementHandler(
     private async Task RequireDispensableAsync(CancellationToken cancellationToken)
     {
         int others = await reader.QueryAsync(
-            (core, _) => core.Queries.View.Members
-                .Count(member => member.Agent != facts.Agent && member.Capabilities.EndsMicros == 0),
-            cancellationToken);
+            (core, _) => core.Queries.View.Members.Count(member => member.Agent != facts.Agent), cancellationToken);
         string? refusal = others == 0 ? "no other agent is running that could take its results; start one first"
             : state.OwnsBroker()
                 ? "it keeps the swarm's log. Move that to other agents first: see 'swarm pool status', "
                     + "'swarm pool replicate' and 'swarm pool replace'"
-            : facts.Capabilities.Pilots is not null
-                ? "its pilots leave their results with it. Restart it without the 'pilots' settings first"
             : null;
         if (refusal is not null)
         {
@@ -99,7 +94,7 @@ internal sealed class RetirementHandler(
         }
 
         Digest[] working = [.. await FindWorkingDataAsync(cancellationToken)];
-        if (await new OutputEvacuator(reader, store, peers, logger).ReplicateAsync(working, "", cancellationToken) > 0)
+        if (await new OutputEvacuator(reader, store, peers, logger).ReplicateAsync(working, cancellationToken) > 0)
         {
             throw NotMoved("some intermediate outputs, checkpoints or large input files; its log says why");
         }

@@ -70,13 +70,13 @@ internal static class CampaignPreconditions
         }
 
         int keepers = reading.View.Members.Concat(Unplaceable.Absent(reading))
-            .Count(member => member.Capabilities is { EndsMicros: 0 } own && own.Allow.Names(owner));
+            .Count(member => member.Capabilities.Allow.Names(owner));
         if (copies > Math.Max(1, keepers))
         {
             throw new SwarmException(
                 ErrorCode.CampaignInvalid,
                 $"'{Printable.Of(most.Name, 60)}' asks for {copies} copies, but only "
-                + $"{keepers} of the agents can keep results of {owner} (pilots cannot): ask for fewer copies, "
+                + $"{keepers} of the agents can keep results of {owner}: ask for fewer copies, "
                 + "or start more agents (a --local run has only one)");
         }
     }

@@ -92,7 +92,7 @@ internal sealed class LostResultFinder(
     }
 
     // Only the keepers know of copies, so any absent agent that could be one may hold a result that has copies.
-    // So may it hold what a pilot or a linked site has handed over.
+    // So may it hold what a retired agent or a linked site has handed over.
     private MissingResult[] Describe(
         CoreQueries queries, CampaignId id, List<Result> missing, HashSet<AgentId> silent, HolderSurvey survey)
     {

@@ -126,7 +126,7 @@ internal static class Unplaceable
             one.Capabilities.Workers?.Shapes.Any(shape => shape.LifetimeMicros > 0) == true;
 
         bool Fits(Member one) => one.Capabilities is var own
-            && (own.Pilots is not null || own.ClusterPlugins.Contains(spec.Plugin)
+            && (own.ClusterPlugins.Contains(spec.Plugin)
                 || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true
                 || (spec.Resources.FitsIn(own.Resources)
                     && !(own.Workers is { IsExclusive: true } && WorkerShape.IsProgram(spec))));

@@ -132,15 +132,13 @@ internal sealed class BrokerGarbage(
         }
     }
 
-    // The host of the broker, the leader of its replicas, or for an external one the first member that is no pilot.
+    // The host of the broker, the leader of its replicas, or for an external one the first member.
     private async Task<bool> IsInChargeAsync(CancellationToken cancellationToken)
     {
         bool isChosen = hosting.Replica is { IsOpen: true }
             ? (await log.DescribeAsync(cancellationToken))?.Leader == options.Name
             : hosting.Standalone is not null || await reader.QueryAsync(
-                (core, _) =>
-                    core.Queries.View.Members.FirstOrDefault(one => one.Capabilities.EndsMicros == 0)?.Key == core.Self,
-                cancellationToken);
+                (core, _) => core.Queries.View.Members is [var first, ..] && first.Key == core.Self, cancellationToken);
         return isChosen && await log.AllowsPurgeAsync(cancellationToken);
     }
 

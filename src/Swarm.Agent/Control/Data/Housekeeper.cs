@@ -73,7 +73,7 @@ internal sealed class Housekeeper(
             (core, _) => Array.FindAll(ids, id => core.Queries.HeaderOf(id)?.State.IsFinal() != false),
             cancellationToken));
         (bool collects, bool isOn) = await reader.QueryAsync(
-            (core, _) => (Collects(core), core.Queries.Retention.Limits.IsOn), cancellationToken);
+            (core, _) => (core.IsWorking, core.Queries.Retention.Limits.IsOn), cancellationToken);
         deleted.RetryLists();
         await deleted.WhenRemovedAsync(cancellationToken);
         DateTimeOffset now = time.GetUtcNow();
@@ -123,13 +123,9 @@ internal sealed class Housekeeper(
     private (RetentionLimits Limits, long Deleted) Progress(AgentCore core) =>
         core.Queries.Retention.Limits is { IsOn: true } limits ? (limits, deleted.Count) : default;
 
-    // The folder of an agent with a shift goes with that agent.
-    private static bool Collects(AgentCore core) =>
-        core.Queries.View.Find(core.Self.Agent) is { Capabilities.EndsMicros: 0 };
-
     // Any member may append the entry. One is enough.
     private bool IsRetentionDue(AgentCore core) =>
-        core.Queries.View.Members.MinBy(one => one.Capabilities.EndsMicros)?.Key == core.Self
+        core.Queries.View.Members is [var first, ..] && first.Key == core.Self
         && core.Queries.Retention
             .FindExpired(core.Queries.Retention.Limits, time.GetUtcNow().ToUnixTimeMilliseconds() * 1000).Any();
 }

@@ -60,8 +60,7 @@ internal sealed class HostHealth(
         {
             Findings =
             {
-                options.Shift.For is null
-                    ? CertificateChecks.OfAgent(identity.Credentials, replicaNames, time.GetUtcNow()) : [],
+                CertificateChecks.OfAgent(identity.Credentials, replicaNames, time.GetUtcNow()),
                 address.Run(),
                 CheckDisks(),
                 standby.IsStandby ? CheckStandby() : [],

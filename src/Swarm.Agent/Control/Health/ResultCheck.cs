@@ -50,7 +50,7 @@ internal sealed class ResultCheck(
         }
     }
 
-    // Pilots come and go all the time, and leave their results with another agent.
+    // The pilots in an older log have left their results with another agent.
     private static Seen Read(AgentCore core, Instant now)
     {
         AgentId[] gone =
@@ -58,8 +58,7 @@ internal sealed class ResultCheck(
             .. LostResultFinder.EverSeen(core.Queries).Where(one => one.Capabilities.EndsMicros == 0)
                 .Select(one => one.Agent).Where(agent => !LostResultFinder.IsRunning(core, agent, now)),
         ];
-        IEnumerable<string> states = core.Queries.View.Members.Where(one => one.Capabilities.EndsMicros == 0)
-            .Select(one => $"{one.Key}")
+        IEnumerable<string> states = core.Queries.View.Members.Select(one => $"{one.Key}")
             .Concat(gone.Select(agent => $"{agent}:{core.Queries.GetEvictionReason(agent) is null}"));
         return new Seen(core.Queries.Headers, gone, string.Join(' ', states));
     }

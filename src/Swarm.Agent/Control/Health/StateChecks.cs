@@ -58,7 +58,7 @@ internal static class StateChecks
         string add = LostResultFinder.EverSeen(queries).FirstOrDefault(one => one.Capabilities.EndsMicros == 0
                 && queries.View.Find(one.Agent) is null && queries.GetEvictionReason(one.Agent) is null) is { } absent
             ? $"start {absent.Agent} again" : "add a second host with 'swarm invite NEW'";
-        bool isAlone = queries.View.Members.Count(member => member.Capabilities.EndsMicros == 0) < 2;
+        bool isAlone = queries.View.Members.Count < 2;
         string? remedy = (queries.Copies, isAlone) switch
         {
             (1, false) => $"run 'swarm data copies {ActivitySpec.UsualCopies}'",

@@ -181,7 +181,7 @@ internal sealed class SwarmHealth(
     {
         CoreQueries queries = core.Queries;
 
-        // Pilots come and go with their allocations.
+        // The pilots in an older log have ended with their allocations.
         HashSet<string> pilots =
         [
             .. queries.View.Members.Concat(queries.Candidates).Concat(queries.Departures.Select(gone => gone.Member))

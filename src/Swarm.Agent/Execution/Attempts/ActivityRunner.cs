@@ -31,7 +31,6 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private static readonly ActivityOutcome s_done =
         new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
 
-    private static readonly TimeSpan s_signalSkew = TimeSpan.FromSeconds(1);
 
     private readonly StagingServices _staging;
     private readonly AgentId _agent;
@@ -125,12 +124,6 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
     /// <summary>Tells whether another agent could run an activity and has not failed at it yet.</summary>
     internal required Func<ActivityId, CancellationToken, Task<bool>> HasUntriedAgent { get; init; }
-
-    /// <summary>
-    /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never
-    /// canceled outside a pilot.
-    /// </summary>
-    internal CancellationToken AllocationEnding { get; init; }
 
     /// <summary>Canceled when this process is about to be replaced.</summary>
     internal CancellationToken Restarting { get; init; }
@@ -370,7 +363,6 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         try
         {
             outcome = await RunToEndAsync(order, state, run);
-            await (outcome is ActivityOutcome.Failed ? ThrowIfJobEndsAsync() : Task.CompletedTask);
             if (outcome is ActivityOutcome.Failed && Restarting.IsCancellationRequested)
             {
                 // It might not reach the log any more, so the next process reports it from its record.
@@ -468,16 +460,6 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
 
         state.Settled.SetResult();
-    }
-
-    // A batch system signals all processes of a job at once. A task that exits just before this agent gets the signal
-    // has not failed.
-    private async Task ThrowIfJobEndsAsync()
-    {
-        if (AllocationEnding.CanBeCanceled)
-        {
-            await Task.Delay(s_signalSkew, _time, AllocationEnding);
-        }
     }
 
     private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state, AttemptRun run)

@@ -14,15 +14,12 @@ internal sealed class CheckpointReplicator(
     private const int MaxPeers = 3;
     private const int MaxConcurrent = 8;
 
-    /// <summary>
-    /// The other live members: permanent ones before pilots, then those that could run the next attempt.
-    /// </summary>
+    /// <summary>The other live members, first those that could run the next attempt.</summary>
     internal static Member[] PeersFor(AgentCore core, Instant now, RunOrder order) =>
     [
         .. core.Queries.View.Members
             .Where(member => member.Agent != core.Self.Agent && !core.Queries.IsSuspected(member.Agent, now))
-            .OrderBy(member => member.Capabilities.EndsMicros != 0)
-            .ThenBy(member => !member.Capabilities.CanRun(member.Agent, order.Spec))
+            .OrderBy(member => !member.Capabilities.CanRun(member.Agent, order.Spec))
             .ThenBy(
                 member => Digest.Of(System.Text.Encoding.UTF8.GetBytes($"{order.Activity} {member.Agent}")).ToString(),
                 StringComparer.Ordinal)

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Plugins;
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
-using Swarm.Agent.Pilots;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Pool;
@@ -23,7 +22,7 @@ internal sealed class WorkerGroups(
     WorkerPool pool,
     ICoreReader reader,
     ILogger<WorkerGroups> logger,
-    IPilotProgram? program = null)
+    WorkerCommand command)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -126,6 +125,6 @@ internal sealed class WorkerGroups(
             BatchOrders.RequireHost(plugins, group.By!, $"worker group '{group.Name}'", host => Batch(host).Problems));
 
         BatchAllocator Batch(IPilotHost host) =>
-            new(group, host, program?.Command ?? ["swarm"]) { Variables = options.Peers.ProxyVariables };
+            new(group, host, command.Words) { Variables = options.Peers.ProxyVariables };
     }
 }

@@ -120,7 +120,10 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
             PulledImage = image,
             CondaFolder = order.CondaFolder.Length > 0 ? order.CondaFolder : null,
         };
-        _programs = new LocalPrograms(node.Runner, new ReadOnlyMounts(node.Runner), setup);
+        _programs = new LocalPrograms(node.Runner, new ReadOnlyMounts(node.Runner), setup)
+        {
+            NeedsNetwork = PluginTraits.ProgramsTalk(workspace.Order.Spec),
+        };
         PluginOutcome? refusal = await _programs.EncloseAsync([image], _ending.Token);
         if (node.Leaving.IsCancellationRequested)
         {

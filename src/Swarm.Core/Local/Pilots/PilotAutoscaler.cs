@@ -3,8 +3,8 @@ using Swarm.Core.Primitives;
 namespace Swarm.Core.Local.Pilots;
 
 /// <summary>
-/// Decides when an agent launches pilots and when it cancels queued ones. Running pilots leave by themselves; see
-/// <see cref="LifetimeMonitor"/>.
+/// Decides when an agent submits pilot jobs, which hold the workers of a group, and when it cancels queued ones.
+/// Running jobs end when they are idle.
 /// </summary>
 public sealed class PilotAutoscaler(AutoscaleRules rules)
 {

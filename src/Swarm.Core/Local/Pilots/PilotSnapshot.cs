@@ -1,6 +1,6 @@
 namespace Swarm.Core.Local.Pilots;
 
-/// <summary>The state of a live pilot, which is an agent in a batch job.</summary>
+/// <summary>The state of a pilot job that has not ended.</summary>
 /// <param name="Agent">Its name.</param>
 /// <param name="IsPermanent">Whether it stays when idle, as one of the minimum number.</param>
 /// <param name="Stage">Its stage.</param>

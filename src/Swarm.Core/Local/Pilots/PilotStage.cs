@@ -6,9 +6,9 @@ public enum PilotStage
     /// <summary>Its batch job is queued.</summary>
     Queued = 0,
 
-    /// <summary>Its batch job is running, but it has not joined the swarm yet.</summary>
+    /// <summary>Its batch job is running, but its workers have not connected yet.</summary>
     Starting = 1,
 
-    /// <summary>It is a member of the swarm.</summary>
+    /// <summary>Its workers are connected.</summary>
     Working = 2,
 }

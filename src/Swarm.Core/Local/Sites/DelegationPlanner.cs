@@ -145,14 +145,12 @@ internal sealed class DelegationPlanner(
 
     private static bool HasRoom(Target target) => target.QuotaMilliCores > 0 && target.Attempts.Count < MaxAttempts;
 
-    // The members that would run an activity; empty if only their pilots would, and null if nothing here would.
+    // The members that would run an activity; null if nothing here would.
     private Member[]? TakersOf(CampaignRecord campaign, ActivitySpec spec)
     {
         Member[] members =
             [.. state.View.Members.Where(one => authorizer.GetRefusalReason(one, campaign.Owner, spec) is null)];
-        return members.Length > 0 || state.View.Members.Any(
-            one => one.Capabilities.Pilots?.From(one.Capabilities).CanRun(default, campaign.Owner, spec) == true)
-            ? members : null;
+        return members.Length > 0 ? members : null;
     }
 
     private (LaneSchedule? Lane, long RunMicros, long FinishMicros) Earliest(

@@ -61,6 +61,11 @@ internal sealed class WorkerOffers
             {
                 to.AddEach(one.Offer.Withdrawn, AddShape).AddEach(one.Offer.Problems, AddProblem);
             }
+
+            if (protocol >= ProtocolVersion.WorkerEngines)
+            {
+                to.Add(one.Offer.LacksEngines);
+            }
         });
 
         void AddProblem(GroupProblem problem)
@@ -82,8 +87,13 @@ internal sealed class WorkerOffers
         {
             MemberKey key = from.Key();
             WorkerOffer offer = new(from.List(Shape), from.Resources(), from.Flag());
-            _offers[key.Agent] = (key, protocol < ProtocolVersion.WorkerGroups ? offer
-                : offer with { Withdrawn = from.List(Shape), Problems = from.List(Problem) });
+            if (protocol >= ProtocolVersion.WorkerGroups)
+            {
+                offer = offer with { Withdrawn = from.List(Shape), Problems = from.List(Problem) };
+            }
+
+            bool lacksEngines = protocol < ProtocolVersion.WorkerEngines || from.Flag();
+            _offers[key.Agent] = (key, offer with { LacksEngines = lacksEngines });
         });
         OnViewChanged(view);
 

@@ -21,7 +21,6 @@ internal static class LogRules
         [Agent + "Storage/"] = 1600,
         [Agent + "Staging/"] = 1600,
         [Agent + "Security/"] = 1700,
-        [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
         [Agent + "Advising/"] = 3800,
         [Agent + "Copies/"] = 3900,

@@ -96,24 +96,6 @@ public sealed class WorkAuthorizerTests
             new() { Name = RefPath.BaseName(output), Plugin = "noop", Outputs = [DataRef.Parse(output)] };
     }
 
-    [Fact]
-    public void Work_with_forbidden_inputs_creates_no_pilot_demand()
-    {
-        SoloSwarm solo = new();
-        Capabilities pilot = solo.Settings.Capabilities with { Plugins = ["shell"] };
-
-        solo.Submit(Reading("solo://raw/a"), Reading("solo://campaigns/theirs/b"));
-
-        Assert.Equal(1000, solo.Core.Queries.GetDemandMilliCores(pilot, 10_000));
-
-        static ActivitySpec Reading(string input) => new()
-        {
-            Name = RefPath.BaseName(input),
-            Plugin = "shell",
-            Inputs = [new ActivityInput(DataRef.Parse(input), "in")],
-        };
-    }
-
     private static string RefusalOf(SoloSwarm solo, string campaign)
     {
         CampaignQueries found = solo.Core.Queries.Find(CampaignId.Parse(campaign))!;

@@ -133,15 +133,6 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void Pilot_demand_respects_concurrency_limits()
-    {
-        SoloSwarm solo = new();
-        solo.Submit([.. Enumerable.Range(0, 20).Select(i => Task($"t{i}", new ConcurrencyLimit("downloads", 3)))]);
-
-        Assert.Equal(2000, solo.Core.Queries.GetDemandMilliCores(solo.Settings.Capabilities, 100_000));
-    }
-
-    [Fact]
     public void Reading_the_head_of_the_queue_allocates_no_more_behind_many_campaigns()
     {
         MemberKey agent = _log.Found("a");

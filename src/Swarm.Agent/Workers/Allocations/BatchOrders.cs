@@ -3,9 +3,9 @@ using Swarm.Agent.Platform;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 
-namespace Swarm.Agent.Pilots;
+namespace Swarm.Agent.Workers.Allocations;
 
-/// <summary>Prepares the batch jobs of pilots and of worker groups, which an <see cref="IPilotHost"/> runs.</summary>
+/// <summary>Prepares the batch jobs of worker groups, which an <see cref="IPilotHost"/> runs.</summary>
 internal static class BatchOrders
 {
     /// <summary>Finds a batch system's plugin, and checks that it accepts the jobs of a setting.</summary>

@@ -6,31 +6,18 @@ using Swarm.Core;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 
-namespace Swarm.Agent.Pilots;
+namespace Swarm.Agent.Copies;
 
-/// <summary>
-/// Replicates this agent's outputs to other agents before it leaves permanently and its disk is lost.
-/// </summary>
+/// <summary>Replicates content to other agents before this one retires and its disk is lost.</summary>
 internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store, IBlobSource peers, ILogger log)
 {
     private const int MaxParallelism = 8;
 
-    /// <summary>Replicates the outputs to the preferred agent, or else to another permanent member.</summary>
-    internal async Task RunAsync(string first, CancellationToken cancellationToken)
-    {
-        IEnumerable<OutputManifest> manifests =
-            (await OwnResults.ListAsync(reader, cancellationToken)).Select(result => result.Outputs);
-        await ReplicateAsync(
-            manifests.SelectMany(one => ContentProtection.DigestsOf(one, store.TryOpen)), first, cancellationToken);
-    }
-
-    /// <summary>Replicates those of some blobs that are stored here, in the same way.</summary>
+    /// <summary>Replicates those of some blobs that are stored here.</summary>
     /// <returns>How many of them no agent took.</returns>
-    internal async Task<int> ReplicateAsync(
-        IEnumerable<Digest> digests, string first, CancellationToken cancellationToken)
+    internal async Task<int> ReplicateAsync(IEnumerable<Digest> digests, CancellationToken cancellationToken)
     {
         Member[] targets = await reader.QueryAsync(FindTargets, cancellationToken);
-        targets = [.. targets.OrderByDescending(target => target.Agent.Text == first)];
         Digest[] blobs = [.. digests.Distinct().Where(digest => store.SizeOf(digest) is not null)];
         int count = 0;
         await Parallel.ForEachAsync(
@@ -49,14 +36,14 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
 
     private static Member[] FindTargets(AgentCore core, Instant now) =>
     [
-        .. core.Queries.View.Members.Where(one => one.Agent != core.Self.Agent
-            && one.Capabilities.EndsMicros == 0 && !core.Queries.IsSuspected(one.Agent, now)),
+        .. core.Queries.View.Members
+            .Where(one => one.Agent != core.Self.Agent && !core.Queries.IsSuspected(one.Agent, now)),
     ];
 
     private async ValueTask<bool> ReplicateAsync(
         Digest digest, long sizeBytes, Member[] targets, CancellationToken cancellationToken)
     {
-        string reason = "no permanent agent is reachable";
+        string reason = "no other agent is reachable";
         foreach (Member target in targets)
         {
             try
