@@ -90,7 +90,7 @@ internal sealed class AliasLinker
     {
         IList list => list[position]!,
         IDictionary map => map[KeysOf(map)[position]]!,
-        _ => Shape.Of(whole.GetType()).Fields[position].Info.GetValue(whole)!,
+        _ => Shape.Of(whole.GetType()).Fields[position].Get(whole)!,
     };
 
     private object[] KeysOf(IDictionary map) =>

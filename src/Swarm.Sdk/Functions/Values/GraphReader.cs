@@ -165,7 +165,7 @@ internal sealed class GraphReader(ValueReader values)
 
     private object? ReadMembers(ref JsonCursor json, Draft draft, Spot? spot)
     {
-        (Shape shape, List<(FieldInfo Field, Later Value)>? open) = (draft.Shape, null);
+        (Shape shape, List<(Field Field, Later Value)>? open) = (draft.Shape, null);
         for (int position = 0; json.Token == JsonTokenType.PropertyName; json.Next(), position++)
         {
             if (FieldAt(ref json, shape.Fields, position) is not { } field)
@@ -182,11 +182,11 @@ internal sealed class GraphReader(ValueReader values)
             object? part = Read(ref json, field.Shape, spot?.At(position));
             if (part is Later later)
             {
-                (open ??= []).Add((field.Info, later));
+                (open ??= []).Add((field, later));
             }
             else
             {
-                field.Info.SetValue(draft.Blank, part);
+                field.Set(draft.Blank, part);
             }
         }
 
@@ -200,7 +200,7 @@ internal sealed class GraphReader(ValueReader values)
             : open is null && !compares ? shape.Restore(draft.Blank!) : SetLater(draft, open ?? [], compares);
     }
 
-    private static Shape.Field? FieldAt(ref JsonCursor json, Shape.Field[] fields, int position)
+    private static Field? FieldAt(ref JsonCursor json, Field[] fields, int position)
     {
         for (int i = 0; i < fields.Length; i++)
         {
@@ -234,6 +234,9 @@ internal sealed class GraphReader(ValueReader values)
             case (['$', ..] name, _, _):
                 throw new InvalidDataException(
                     $"this release knows no '{Printable.Of(name, 40)}' in a value; upgrade Swarm here");
+            case ({ } name, _, _) when draft.Shape.IsFramework:
+                throw new InvalidDataException(
+                    $"this runtime's {draft.Shape.Type.Name} has no '{Printable.Of(name, 40)}'; run the step again");
             default:
                 // The code has been edited since the value was stored.
                 json.Next(isWhole: true);
@@ -374,17 +377,17 @@ internal sealed class GraphReader(ValueReader values)
         return items;
     }
 
-    private object SetLater(Draft draft, List<(FieldInfo Field, Later Value)> open, bool compares)
+    private object SetLater(Draft draft, List<(Field Field, Later Value)> open, bool compares)
     {
         if (draft.Shape.IsCreatedFirst)
         {
-            open.ForEach(one => When(one.Value, part => one.Field.SetValue(draft.Blank, part)));
+            open.ForEach(one => When(one.Value, part => one.Field.Set(draft.Blank, part)));
             return draft.Blank!;
         }
 
         return Add(open.Select(one => one.Value), compares, () =>
         {
-            open.ForEach(one => one.Field.SetValue(draft.Blank, Later.ValueOf(one.Value)));
+            open.ForEach(one => one.Field.Set(draft.Blank, Later.ValueOf(one.Value)));
             return draft.Shape.Restore(draft.Blank!);
         });
     }

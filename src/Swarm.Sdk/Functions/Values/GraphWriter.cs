@@ -33,7 +33,7 @@ internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFind
         : shape.Type.IsSZArray || shape.Recipe!.IsList || shape.Type.Name == "Dictionary`2";
 
     private static bool HasNames(Recipe recipe, IEnumerable? pairs) => recipe.Key is not null
-        && Source.Cast(pairs).All(pair => Scalar.IsName(recipe.Item.Fields[0].Info.GetValue(pair)!));
+        && Source.Cast(pairs).All(pair => Scalar.IsName(recipe.Item.Fields[0].Get(pair)!));
 
     private void Write(object? value, Shape declared, Place? parent, int position, bool isFixed)
     {
@@ -235,13 +235,13 @@ internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFind
 
     private void WriteFields(object value, Place place)
     {
-        Shape.Field[] fields = place.Shape.Fields;
+        Field[] fields = place.Shape.Fields;
         object holder = place.Shape.TakeApart(value);
         bool isFixed = fields.Length == 0 || place.IsFixed || !HasPositions(place.Shape);
         for (int i = 0; i < fields.Length; i++)
         {
             json.WritePropertyName(fields[i].Utf8Name);
-            Write(fields[i].Info.GetValue(holder), fields[i].Shape, place, i, isFixed);
+            Write(fields[i].Get(holder), fields[i].Shape, place, i, isFixed);
         }
     }
 
@@ -255,12 +255,12 @@ internal sealed class GraphWriter(Utf8JsonWriter json, ValueSink sink, AliasFind
         }
         else if (hasNames)
         {
-            (Shape.Field key, Shape.Field value) = (recipe.Item.Fields[0], recipe.Item.Fields[1]);
+            (Field key, Field value) = (recipe.Item.Fields[0], recipe.Item.Fields[1]);
             json.WriteStartObject();
             foreach (object pair in items)
             {
-                recipe.Key!.WriteName(json, key.Info.GetValue(pair)!);
-                Write(value.Info.GetValue(pair), value.Shape, place, position++, isFixed);
+                recipe.Key!.WriteName(json, key.Get(pair)!);
+                Write(value.Get(pair), value.Shape, place, position++, isFixed);
             }
 
             json.WriteEndObject();

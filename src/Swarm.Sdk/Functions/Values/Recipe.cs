@@ -58,6 +58,8 @@ internal sealed class Recipe
     private object DefaultComparer =>
         field ??= DefaultOf(IsSorted ? typeof(Comparer<>) : typeof(EqualityComparer<>), Compared);
 
+    private ConstructorInfo PairConstructor => field ??= _item.GetConstructors()[0];
+
     private MethodBase Builder => field ??= FindBuilder();
 
     /// <summary>The recipe for a type of .NET, or of the usual class of an interface; null for none.</summary>
@@ -114,13 +116,7 @@ internal sealed class Recipe
     /// <summary>An empty list for the items.</summary>
     internal IList CreateBuffer() => (IList)Activator.CreateInstance(Buffer)!;
 
-    internal object Pair(object key, object? value)
-    {
-        object pair = Item.CreateBlank()!;
-        Item.Fields[0].Info.SetValue(pair, key);
-        Item.Fields[1].Info.SetValue(pair, value);
-        return pair;
-    }
+    internal object Pair(object key, object? value) => PairConstructor.Invoke([key, value]);
 
     /// <summary>Builds the collection.</summary>
     /// <param name="blank">The blank object of a mutable one, which may have a derived type.</param>
@@ -144,7 +140,7 @@ internal sealed class Recipe
         object? built = Builder.Invoke(blank, BindingFlags.DoNotWrapExceptions, null, arguments, null);
         foreach (object pair in Array.IndexOf(arguments, items) < 0 ? items : Array.Empty<object>())
         {
-            ((IDictionary)blank!).Add(Item.Fields[0].Info.GetValue(pair)!, Item.Fields[1].Info.GetValue(pair));
+            ((IDictionary)blank!).Add(Item.Fields[0].Get(pair)!, Item.Fields[1].Get(pair));
         }
 
         return blank ?? built!;
@@ -187,7 +183,7 @@ internal sealed class Recipe
         { Scalar: { } scalar } => scalar.TextOf(value),
         _ when value is System.Numerics.BigInteger number => number.ToString("X", null),
         { HasStandIn: false } shape when depth > 0 => string.Join('\0', shape.Fields
-            .Select(one => one.Info.GetValue(value)).Concat((value as IList)?.Cast<object?>().Take(SortItems) ?? [])
+            .Select(one => one.Get(value)).Concat((value as IList)?.Cast<object?>().Take(SortItems) ?? [])
             .Select(part => SortKeyOf(part, depth - 1))),
         _ => "",
     };
@@ -209,7 +205,7 @@ internal sealed class Recipe
         // These enumerate by hash code, which for most types differs between processes.
         "ImmutableHashSet`1" or "ImmutableDictionary`2" or "FrozenSet`1" or "FrozenDictionary`2"
             or "ConcurrentDictionary`2" when !Compared.IsPrimitive && !Compared.IsEnum => Source.Cast(value).OrderBy(
-                item => SortKeyOf(IsDictionary ? Item.Fields[0].Info.GetValue(item) : item, SortDepth),
+                item => SortKeyOf(IsDictionary ? Item.Fields[0].Get(item) : item, SortDepth),
                 StringComparer.Ordinal).ToList(),
 
         // A derived class may enumerate something else.

@@ -2,7 +2,6 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text;
 using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Values;
@@ -82,7 +81,7 @@ internal sealed class Shape
 
     /// <summary>Whether <c>==</c> or an assignment can show that two references are to one object.</summary>
     internal bool HasIdentity => EqualsByIdentity
-        || (!Type.IsValueType && (Recipe is not null || Array.Exists(Fields, one => !one.Info.IsInitOnly)));
+        || (!Type.IsValueType && (Recipe is not null || Array.Exists(Fields, one => one.IsMutable)));
 
     /// <summary>The shapes of its fields and items.</summary>
     internal IEnumerable<Shape> Parts => Kind == ShapeKind.Nullable ? [Usual]
@@ -126,14 +125,15 @@ internal sealed class Shape
     /// <summary>The value of a blank object whose fields have been set.</summary>
     internal object Restore(object filled) => _standIn is null ? filled : ((StandIns.IStandIn)filled).Restore();
 
-    // Their fields are plain data, and have kept their names since .NET could serialize them.
+    // These have public fields or none, or Field.OfHolder knows them. The exceptions are the views of a dictionary's
+    // keys and values and the comparers of lambdas: .NET has no public way to what they wrap.
     private static bool IsListed(Type type) => type.IsAssignableTo(typeof(ITuple))
-        || (type.IsValueType && type.Namespace == "System.Numerics")
+        || (type.IsValueType && type.Namespace == "System.Numerics"
+            && Array.TrueForAll(type.GetFields(OwnFields), one => one.IsPublic))
         || (type.Namespace == "System.Collections.Generic" && type.Name.Contains("Comparer", StringComparison.Ordinal))
         || IsView(type)
         || (type.IsPublic && type.Name is "Object" or "ValueType" or "Enum" or "Array" or "IComparable"
-            or "IComparable`1" or "IEquatable`1" or "IFormattable" or "IConvertible" or "KeyValuePair`2" or "Range"
-            or "Index" or "ArraySegment`1");
+            or "IComparable`1" or "IEquatable`1" or "IFormattable" or "IConvertible" or "KeyValuePair`2");
 
     private static bool IsView(Type type) =>
         type.Namespace is "System.Collections.Generic" or "System.Collections.ObjectModel"
@@ -163,7 +163,7 @@ internal sealed class Shape
     private static bool HasComparer(object? value) => value is not null && Of(value.GetType()).Public is var shape
         && (shape.Recipe?.ComparerOf(value) is not null
             || (IsView(shape.Type) && !shape.Type.Name.StartsWith("Value", StringComparison.Ordinal)
-                && Array.Exists(shape.Fields, one => HasComparer(one.Info.GetValue(value)))));
+                && Array.Exists(shape.Fields, one => HasComparer(one.Get(value)))));
 
     // A finalizer frees a handle, and overlapping references would let a value choose an object's type.
     private static bool IsUnsafe(Type type) =>
@@ -192,15 +192,21 @@ internal sealed class Shape
 
     private Field[] FieldsOf(Type type)
     {
-        // A view of a dictionary remembers the views of its keys and values.
         List<Field> fields = [];
-        foreach (FieldInfo one in Levels(type).TakeWhile(level => level != Recipe?.Type)
-            .SelectMany(level => level.GetFields(OwnFields).OrderBy(one => one.MetadataToken))
-            .Where(one => !IsView(one.DeclaringType!) || !IsView(one.FieldType)))
+        foreach (Type level in Levels(type).TakeWhile(level => level != Recipe?.Type))
         {
-            string name = ValueContracts.SourceNameOf(one);
-            fields.Add(
-                new(one, fields.Exists(other => other.Name == name) ? $"{one.DeclaringType!.Name}.{one.Name}" : name));
+            if (Field.OfHolder(level) is { } parts)
+            {
+                fields.AddRange(parts);
+                continue;
+            }
+
+            foreach (FieldInfo one in level.GetFields(OwnFields).OrderBy(one => one.MetadataToken))
+            {
+                string name = ValueContracts.SourceNameOf(one);
+                bool isHidden = fields.Exists(other => other.Name == name);
+                fields.Add(Field.Of(one, isHidden ? $"{level.Name}.{one.Name}" : name));
+            }
         }
 
         return [.. fields];
@@ -221,17 +227,5 @@ internal sealed class Shape
                 value.GetType().GetInterfaces(), one => one.Name == "IList`1"),
             _ => true,
         };
-    }
-
-    /// <summary>A field, with its name in JSON.</summary>
-    internal sealed class Field(FieldInfo info, string name)
-    {
-        internal FieldInfo Info => info;
-
-        internal string Name => name;
-
-        internal byte[] Utf8Name { get; } = Encoding.UTF8.GetBytes(name);
-
-        internal Shape Shape => field ??= Of(info.FieldType);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Numerics;
 using System.Reflection;
@@ -11,8 +12,10 @@ namespace Swarm.Sdk.Functions.Values;
 /// <summary>
 /// Types of .NET that are sent as a struct with their public state. Each struct has a constructor that takes the value.
 /// </summary>
-internal static class StandIns
+internal static partial class StandIns
 {
+    private static readonly ConcurrentDictionary<Type, ConstructorInvoker> s_constructors = [];
+
     /// <summary>The public state of a value.</summary>
     internal interface IStandIn
     {
@@ -31,6 +34,15 @@ internal static class StandIns
         nameof(StringBuilder) => typeof(Builder),
         nameof(Regex) => typeof(Expression),
         nameof(BigInteger) => typeof(Integer),
+        nameof(Complex) => typeof(Number),
+        "Complex`1" => typeof(Number<>).MakeGenericType(type.GenericTypeArguments),
+        nameof(BFloat16) => typeof(Encoded<BFloat16, ushort>),
+        nameof(Decimal32) => typeof(Encoded<Decimal32, uint>),
+        nameof(Decimal64) => typeof(Encoded<Decimal64, ulong>),
+        nameof(Decimal128) => typeof(WideDecimal),
+        nameof(Index) => typeof(Position),
+        nameof(Range) => typeof(Interval),
+        "ArraySegment`1" => typeof(Segment<>).MakeGenericType(type.GenericTypeArguments),
         nameof(BitArray) => typeof(Bits),
         nameof(TimeZoneInfo) => typeof(Zone),
         nameof(DBNull) => typeof(NoValue),
@@ -39,7 +51,8 @@ internal static class StandIns
     };
 
     internal static object Create(Type standIn, object value) =>
-        standIn.GetConstructors()[0].Invoke(BindingFlags.DoNotWrapExceptions, null, [value], null);
+        s_constructors.GetOrAdd(standIn, static one => ConstructorInvoker.Create(one.GetConstructors()[0]))
+            .Invoke(value);
 
     private readonly struct Group<TKey, TItem>(IGrouping<TKey, TItem> group) : IStandIn
     {

@@ -56,6 +56,30 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
+    public void The_small_types_of_dotnet_have_the_form_that_release_0_5_stored()
+    {
+        AssertForm(new Complex(1, -2), """{"m_real":1,"m_imaginary":-2}""");
+        AssertForm(new Complex<float>(1, -2), """{"m_real":1,"m_imaginary":-2}""");
+        AssertForm((BFloat16)1f, """{"_value":16256}""");
+        AssertForm(2..^1, """{"Start":{"_value":2},"End":{"_value":-2}}""");
+        AssertForm(KeyValuePair.Create(1, "a"), """{"key":1,"value":"a"}""");
+        AssertForm(Tuple.Create(1, "a"), """{"m_Item1":1,"m_Item2":"a"}""");
+        AssertForm(new ArraySegment<int>([1, 2, 3], 1, 2), """{"_array":[1,2,3],"_offset":1,"_count":2}""");
+        AssertForm(new List<int> { 1 }.AsReadOnly(), """{"list":[1]}""");
+        Assert.Equal(Tuple.Create(1, 2, 3, 4, 5, 6, 7, "8"), Send(Tuple.Create(1, 2, 3, 4, 5, 6, 7, "8")));
+        Assert.Null(Send(default(ArraySegment<int>)).Array);
+        (Decimal32, Decimal64, Decimal128) decimals =
+            (Decimal32.Parse("1.5"), Decimal64.Parse("-2.25"), Decimal128.Parse("1e400"));
+        Assert.Equal(decimals, Send(decimals));
+
+        void AssertForm<T>(T value, string stored)
+        {
+            Assert.Equal(value, Send(value));
+            Assert.Equal(stored, File.ReadAllText(Path.Combine(_folder, ValueFiles.Value)).TrimEnd());
+        }
+    }
+
+    [Fact]
     public void Flags_that_differ_only_in_case_stay_apart()
     {
         Allele[] all = [Allele.None, Allele.R, Allele.r, Allele.R | Allele.r, (Allele)8];
