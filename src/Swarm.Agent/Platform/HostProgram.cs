@@ -39,6 +39,30 @@ public static class HostProgram
         }
     }
 
+    /// <summary>Runs such a program to its end. A cancellation kills it, with all that it has started.</summary>
+    /// <exception cref="Win32Exception">There is no such program, or it cannot be run.</exception>
+    /// <exception cref="TimeoutException">It has not ended within the limit.</exception>
+    public static async Task<ProcessTextOutput> RunAsync(
+        ProcessStartInfo start, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        // Process.RunAndCaptureTextAsync would hide the child from HasStarted.
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using Process process = Start(start);
+        try
+        {
+            (string output, string error) =
+                await process.ReadAllTextAsync(cancellationToken).WaitAsync(limit, cancellationToken);
+            ProcessExitStatus exit =
+                await process.WaitForExitStatusAsync(cancellationToken).WaitAsync(limit, cancellationToken);
+            return new ProcessTextOutput(exit, output, error, process.Id);
+        }
+        catch (Exception stopped) when (stopped is OperationCanceledException or TimeoutException)
+        {
+            process.Kill(entireProcessTree: true);
+            throw;
+        }
+    }
+
     /// <summary>Whether a child was started here. The runtime aborts if anything else reaps such a one.</summary>
     internal static bool HasStarted(int pid, long start)
     {

@@ -37,11 +37,9 @@ internal sealed class IsolatedCommand(string workingDirectory) : IDisposable
 #pragma warning restore RS0030
         try
         {
-            string[] output = await Task.WhenAll(
-                process.StandardError.ReadToEndAsync(cancellationToken),
-                process.StandardOutput.ReadToEndAsync(cancellationToken)).ConfigureAwait(false);
+            (string output, string error) = await process.ReadAllTextAsync(cancellationToken).ConfigureAwait(false);
             await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return (process.ExitCode, string.Concat(output).TrimEnd());
+            return (process.ExitCode, (error + output).TrimEnd());
         }
         catch (OperationCanceledException)
         {

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 
@@ -66,31 +65,17 @@ public sealed record BrokerExecutable(string Path, Version Version)
     private static async Task<string> QueryVersionAsync(
         string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        ProcessStartInfo start = new(path, ["--version"]) { RedirectStandardOutput = true };
-        using Process process = Start(start);
         try
         {
-            string output = await process.StandardOutput.ReadToEndAsync(cancellationToken)
-                .WaitAsync(timeout, cancellationToken);
-            await process.WaitForExitAsync(cancellationToken).WaitAsync(timeout, cancellationToken);
-            return output;
+            return (await HostProgram.RunAsync(new(path, ["--version"]), timeout, cancellationToken)).StandardOutput;
         }
         catch (TimeoutException)
         {
-            process.Kill();
             throw Missing($"'{path} --version' timed out after {timeout.TotalSeconds} s");
-        }
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return HostProgram.Start(start);
         }
         catch (Win32Exception e)
         {
-            throw Missing($"'{start.FileName}' cannot be run ({e.Message})");
+            throw Missing($"'{path}' cannot be run ({e.Message})");
         }
     }
 

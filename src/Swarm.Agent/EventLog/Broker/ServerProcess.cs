@@ -33,21 +33,13 @@ internal sealed class ServerProcess : IDisposable
     /// <exception cref="SwarmException">It cannot be started.</exception>
     internal static ServerProcess Start(string executable, BrokerFiles files)
     {
-        // The shell only redirects output; exec keeps the process id.
-        ProcessStartInfo start = new("setsid")
-        {
-            WorkingDirectory = files.Folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        string[] arguments =
-            ["sh", "-c", "exec \"$0\" -c \"$1\" </dev/null >>\"$2\" 2>&1", executable, files.Config, files.LogFile];
-        foreach (string argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
+        // The shell only appends the output to the file; exec keeps the process id.
+        ProcessStartInfo start =
+            new("/bin/sh", ["-c", "exec \"$0\" -c \"$1\" >>\"$2\" 2>&1", executable, files.Config, files.LogFile])
+            {
+                WorkingDirectory = files.Folder,
+                StartDetached = true,
+            };
         foreach (string name in start.Environment.Keys.Except(KeptVariables).ToArray())
         {
             start.Environment.Remove(name);
@@ -61,7 +53,7 @@ internal sealed class ServerProcess : IDisposable
         catch (Win32Exception e)
         {
             throw new SwarmException(
-                ErrorCode.BrokerUnavailable, $"setsid cannot be run ({e.Message}): apt-get install util-linux", e);
+                ErrorCode.BrokerUnavailable, $"the broker cannot be started in '{files.Folder}': {e.Message}", e);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
@@ -83,21 +82,13 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
 
     private long? Number(string name) => Parse(variable(name));
 
-    private async Task<string> AskAsync(string program, params string[] arguments)
+    private static async Task<string> AskAsync(string program, params string[] arguments)
     {
-        using Process query = new();
-        query.StartInfo = new(program, arguments) { RedirectStandardOutput = true };
         try
         {
-            HostProgram.Start(query);
-            return await query.StandardOutput.ReadToEndAsync().WaitAsync(s_queryLimit, time);
+            return (await HostProgram.RunAsync(new(program, arguments), s_queryLimit, default)).StandardOutput;
         }
-        catch (TimeoutException)
-        {
-            query.Kill();
-            return "";
-        }
-        catch (Win32Exception)
+        catch (Exception unanswered) when (unanswered is TimeoutException or Win32Exception)
         {
             return "";
         }
