@@ -1,12 +1,8 @@
 namespace Swarm.Model;
 
 /// <summary>The outcome of an attempt, as reported by the agent that ran it.</summary>
-public abstract record ActivityOutcome
+public closed record ActivityOutcome
 {
-    private ActivityOutcome()
-    {
-    }
-
     /// <summary>What its message or its warning says, as data.</summary>
     public StatusFacts Facts { get; init; } = StatusFacts.None;
 
@@ -16,7 +12,6 @@ public abstract record ActivityOutcome
         Succeeded succeeded => (ErrorCode.None, succeeded.Warning),
         Failed failed => (failed.Code, failed.Message),
         Released released => (released.Code, released.Message),
-        _ => throw Invariant.Unreachable(this),
     };
 
     /// <summary>What an unsuccessful attempt found unavailable, if the activity can wait for it.</summary>

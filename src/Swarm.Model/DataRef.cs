@@ -12,7 +12,7 @@ namespace Swarm.Model;
 /// to a single file may end with its digest: <c>file:///x#sha256=…</c>. A URL whose scheme is not built in, and so
 /// could be an agent's name, is written <c>url:root://host//x</c>.
 /// </remarks>
-public abstract record DataRef
+public closed record DataRef
 {
     /// <summary>The scheme of a reference to an activity's output.</summary>
     public const string ActivityScheme = "activity";
@@ -22,10 +22,6 @@ public abstract record DataRef
 
     private static readonly string[] s_reservedSchemes =
         ["file", "local", "globus", "rsync", "sftp", "http", "https", "git", "s3", "cas", ActivityScheme];
-
-    private DataRef()
-    {
-    }
 
     /// <summary>The last segment of the path, which is the default name of the staged file.</summary>
     public abstract string BaseName { get; }

@@ -71,7 +71,6 @@ internal sealed partial class TemplateFiller(
             DataRef.Folder folder => folder with { Path = Text(folder.Path) },
             DataRef.At at => at with { Path = Text(at.Path) },
             DataRef.Uri uri => uri with { Rest = Text(uri.Rest, value => InUri(uri, value)) },
-            _ => throw Invariant.Unreachable(reference),
         };
 
         // A value such as '../x' or 'hpc://x' must not turn it into another reference.

@@ -46,7 +46,6 @@ public static class OutcomeCodec
             Outage = EncodeOutage(released.Outage),
             Facts = FactsCodec.EncodeStored(outcome.Facts, released.Message),
         },
-        _ => throw Invariant.Unreachable(outcome),
     };
 
     /// <summary>Decodes an outcome.</summary>

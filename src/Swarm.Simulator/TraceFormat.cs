@@ -111,7 +111,6 @@ internal static class TraceFormat
         ActivityOutcome.Succeeded => "succeeded",
         ActivityOutcome.Failed failed => $"failed: {failed.Code} {failed.Message}",
         ActivityOutcome.Released released => $"released: {released.Code} {released.Message}",
-        _ => throw Invariant.Unreachable(result.Outcome),
     };
 
     private static string Some<T>(IReadOnlyList<T> items, Func<T, string> format) =>

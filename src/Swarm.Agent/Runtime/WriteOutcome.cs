@@ -1,12 +1,8 @@
 namespace Swarm.Agent.Runtime;
 
 /// <summary>What became of an entry that <see cref="LogWriter"/> appended.</summary>
-internal abstract record WriteOutcome
+internal closed record WriteOutcome
 {
-    private WriteOutcome()
-    {
-    }
-
     /// <summary>This agent has applied the entry, and it took effect.</summary>
     internal sealed record Applied : WriteOutcome;
 

@@ -53,7 +53,6 @@ internal static class PeerCodec
                 Offer = offered.Offer is null ? null : DataCodec.Write(offered.Offer),
             },
         },
-        _ => throw Invariant.Unreachable(message),
     };
 
     /// <summary>Decodes an envelope.</summary>

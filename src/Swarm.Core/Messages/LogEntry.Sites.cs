@@ -1,6 +1,6 @@
 namespace Swarm.Core.Messages;
 
-public abstract partial record LogEntry
+public closed partial record LogEntry
 {
     /// <summary>An operator invites, links, changes or unlinks a site.</summary>
     /// <param name="Request">The request.</param>
@@ -13,7 +13,7 @@ public abstract partial record LogEntry
 
     /// <summary>An entry that a member appends about another site.</summary>
     /// <param name="Site">The site's name.</param>
-    public abstract record SiteEntry(string Site) : LogEntry;
+    public closed record SiteEntry(string Site) : LogEntry;
 
     /// <summary>An invited site has presented the secret of its invitation, which cannot be used again.</summary>
     /// <param name="Site">The site's name.</param>

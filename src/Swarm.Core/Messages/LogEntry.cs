@@ -5,12 +5,8 @@ using Swarm.Core.Views;
 namespace Swarm.Core.Messages;
 
 /// <summary>The content of a log entry. Only log entries change the replicated state.</summary>
-public abstract partial record LogEntry
+public closed partial record LogEntry
 {
-    private LogEntry()
-    {
-    }
-
     /// <summary>
     /// Whether agents of a protocol version know this kind of entry. They skip one that they do not know, so until the
     /// version is active such an entry must have no effect, not even on the log's time.
@@ -93,7 +89,7 @@ public abstract partial record LogEntry
     }
 
     /// <summary>A signed user request, appended by an agent on the user's behalf.</summary>
-    public abstract record UserRequest : LogEntry
+    public closed record UserRequest : LogEntry
     {
         private protected UserRequest()
         {

@@ -6,12 +6,8 @@ namespace Swarm.Core.Messages;
 /// <summary>
 /// A message between agents. Messages only lead to proposals; only log entries change the replicated state.
 /// </summary>
-public abstract record PeerMessage
+public closed record PeerMessage
 {
-    private PeerMessage()
-    {
-    }
-
     /// <summary>A heartbeat or its reply, which measures the round-trip time.</summary>
     /// <param name="Number">The sender's heartbeat number.</param>
     /// <param name="AppliedSequence">The last log entry that the sender has applied.</param>

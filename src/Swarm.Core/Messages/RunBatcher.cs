@@ -31,7 +31,6 @@ public sealed class RunBatcher
                 + SizeOf(failed.Figures.Environment),
             ActivityOutcome.Released released => SizeOf(released.Message)
                 + ((long)LostOutputBytes * (result.Lost?.Count ?? 0)),
-            _ => throw Invariant.Unreachable(result.Outcome),
         };
 
     /// <summary>An upper bound of a report's encoded size.</summary>

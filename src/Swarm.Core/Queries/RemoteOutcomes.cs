@@ -82,7 +82,6 @@ public static class RemoteOutcomes
         ActivityOutcome.Failed failed => new ActivityOutcome.Released(ErrorCode.JobLost, Quote(site, failed.Message)),
         ActivityOutcome.Released released => new ActivityOutcome.Released(
             ErrorCode.JobLost, Quote(site, released.Message)),
-        _ => throw Invariant.Unreachable(outcome),
     };
 
     // The site speaks for the program and for its own quota, but not for this site's agents, workers and links.

@@ -173,7 +173,6 @@ internal sealed class SubmissionHandler(
             throw new SwarmException(ErrorCode.BrokerUnavailable, $"{lost.Reason}; {remedy}"),
         WriteOutcome.Unknown late =>
             throw new SwarmException(ErrorCode.NotReady, $"{what} is in the log, but {late.Reason}: {remedy}"),
-        _ => throw Invariant.Unreachable(outcome),
     };
 
     /// <summary>The verified signer of a campaign's or trigger's digest.</summary>

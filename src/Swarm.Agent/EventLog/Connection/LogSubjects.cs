@@ -110,6 +110,5 @@ internal sealed class LogSubjects
         LogEntry.Assigned => "assigned",
         LogEntry.Running or LogEntry.WorkersOffered => "running",
         LogEntry.Finished => "finished",
-        _ => throw Invariant.Unreachable(entry),
     };
 }
