@@ -7,7 +7,7 @@
 #   ./test.sh --failed          what failed or did not finish in the latest run of each part
 #   ./test.sh --fast            the unit tests alone: no analyzers, no external tools, nothing installed
 #
-# The parts are lint, core, unit, integration and end-to-end; --ci adds analyzers and browser; --all adds root.
+# The parts are lint, core, unit, integration and end-to-end; --ci and --all add analyzers, browser and root.
 # The last line is the sum: "N passed, N failed", and ", N skipped" when some were. The exit code is 0 only if something
 # ran and nothing failed. With SWARM_REQUIRE_TOOLS=1 a missing tool is a failure instead of a skipped test.
 set -uo pipefail
@@ -28,7 +28,7 @@ tier=--default
 [[ ${1:-} != -* ]] || { tier=$1; shift; }
 case $tier in
   --default) tools=test-default selection='&Tier!=Full' ;;
-  --ci) tools=test selection='&(Tier!=Full|Run=CI)' parts+=(analyzers browser) ;;
+  --ci) tools=test selection='&(Tier!=Full|Run=CI)' parts+=(analyzers browser root) ;;
   --all) tools=test selection='' parts+=(analyzers browser root) ;;
   --fast) tools='' selection='&Tier!=Full' parts=(core unit) ;;
   --failed)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Lives through two years of the swarm of docs/reference/manual-setup.md, on a clock shifted for its own processes
-# only. It needs root for a small disk, gcc, and the git history, from which it builds release 0.2.0 once.
+# only. It needs root for a small disk, gcc, and the git history, from which it builds the previous release once.
 #
 #   tests/two-years.sh
 #
@@ -9,7 +9,7 @@ set -euo pipefail
 repository=$(realpath "$(dirname "$0")/..")
 [ "${1:-}" = --inside ] || exec unshare --mount --pid --fork --mount-proc --kill-child "$0" --inside
 new=$(realpath "${SWARM_PUBLISHED:-$repository/artifacts/bin/Swarm.Cli/release}")
-old=$repository/artifacts/released-0.2.0
+old=$("$repository/tests/previous-release.sh")
 unset "${!SWARM_@}" XDG_RUNTIME_DIR
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
@@ -46,9 +46,6 @@ newest() { swarm campaign list -o json | python3 -c 'import json, sys; c = json.
 has_fired() { local now; now=$(newest); [[ $now != "$last" && $now == *Completed ]] && last=$now; }
 set_clock() { python3 -c 'import struct, sys; sys.stdout.buffer.write(struct.pack("q", int(sys.argv[1]) * 86400))' $day 1<>./shift; }
 
-# The old release has only the second name.
-snapshot() { swarm pool snapshot 2>/dev/null || swarm pool checkpoint; }
-
 # Nine days at a time, because a certificate is renewed in its last ten.
 live_until() {
   while [ $day -lt "$1" ]; do
@@ -56,16 +53,12 @@ live_until() {
     set_clock
     for name in "${running[@]}"; do eventually has_renewed "$name"; done
     # Agents learn the broker's time from the next entry.
-    eventually snapshot
+    eventually swarm pool snapshot
     eventually has_fired
   done
   eventually swarm status
 }
 
-if [ ! -x "$old/swarm" ]; then
-  mkdir source && git -C "$repository" archive 12eb0ff7 | tar -x -C source
-  dotnet publish source/src/Swarm.Cli -c Release -o "$old" -p:RunAnalyzers=false -p:PublishReadyToRun=false
-fi
 "$repository/scripts/install-nats.sh" "$repository/artifacts/tools/nats-2.15"
 gcc -O2 -shared -fPIC -o clock.so "$repository/tests/shifted-clock.c"
 set_clock
@@ -95,17 +88,15 @@ for name in "${running[@]}"; do
   day=$((day + 1))
   set_clock
 done
-eventually swarm status >upgraded.txt
-grep "swarm pool replicate" upgraded.txt
-swarm pool replicate instrument hpc repository
+eventually swarm status
 mv data/swarm/ca offline
-say "upgraded agent by agent, renewed the grants as 'swarm status' said, and put the CA away"
+say "upgraded agent by agent, and put the CA away"
 
 cat >daily.cs <<'END'
 using Swarm.Sdk;
 
 var campaign = new Campaign("daily");
-campaign.Bash("measure", "head -c 1M /dev/urandom > data; sha256sum data > sum").Writes("data").Writes("sum");
+campaign.Step("measure").Bash("head -c 1M /dev/urandom > data; sha256sum data > sum").Writes("data").Writes("sum");
 CampaignRun run = await campaign.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;
 END
