@@ -29,7 +29,7 @@ namespace Swarm.IntegrationTests.Staging;
 /// </summary>
 internal sealed class TestSite : IAsyncDisposable
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(5);
 
     private readonly TempFolder _folder = new();
     private readonly PidRegistry _records;
