@@ -1,98 +1,96 @@
 #!/usr/bin/env -S swarm campaign run
 
-using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
 using static Swarm.Sdk.StepFile;
 
-string? poisoned = Word("--poison");
-string accept = Word("--accept") ?? "majority";
-string seed = Word("--seed") ?? "7";
+var c = new Campaign("federated");
+string? poisoned = c.Parameter<string?>("poison", "The beamline that attacks", null);
+string accept = c.Parameter("accept", "The updates that count: majority or all", "majority");
+int seed = c.Parameter("seed", "The seed of the held-out frames", 7);
+
 string[] beamlines = ["north", "east", "west"];
+TimeSpan patience = TimeSpan.FromSeconds(10);
+int checks = 0;
 
-// The agents run all rounds by themselves. But an activity that is placed on a dead agent waits for its return, so
-// this program then starts a new campaign with the remaining beamlines, from the last agreed model.
-using SwarmClient client = SwarmClient.Connect();
-Input? agreed = null;
-while (true)
+Output agreed = c.Step("start").Run("beamline", "begin", "--out", Out("history.json")).Copies(2).Output["history.json"];
+for (int round = 1; round <= 30; round++)
 {
-    using CampaignRun run = await Training(beamlines, agreed).DispatchAsync();
-    string[] alive = beamlines;
-    while (alive.Length == beamlines.Length)
-    {
-        if (await Task.WhenAny(run.Completion, Task.Delay(500)) == run.Completion)
-        {
-            return (await run.Completion).Succeeded ? 0 : 1;
-        }
+    // 1. Each beamline trains the agreed model on its own frames, and shares only the change of the weights.
+    var trains = AtEach("train", round, name => ["--history", agreed, Attack(name)]);
+    Input[] updates = Gather(trains, "train", "updates");
 
-        IEnumerable<AgentEntry> members =
-            (await client.AgentsAsync()).Agents.Where(agent => agent.State is "self" or "member" or "suspected");
-        alive = [.. beamlines.Intersect(members.Select(member => member.Agent))];
+    // 2. Each tries all updates on its own validation frames, and votes on them.
+    var votes = AtEach("vote", round, name => ["--history", agreed, "--updates", "updates", Attack(name)], updates);
+
+    // 3. Whichever agent wins the step averages the updates that most accept. The log admits one result.
+    var agree = c.Step("agree", round).Bash($"""
+        beamline agree --history {agreed} --updates updates --votes votes --accept {accept} \
+            --out {Out("history.json")} --done {Out("done")}
+        """).Reads([.. updates, .. Gather(votes, "vote", "votes")]).Copies(2);
+
+    // A step on a dead beamline would wait for its return, so the others repeat the round without it.
+    if (!await EndsWithAllAsync(agree))
+    {
+        Array.ForEach([.. trains, .. votes, agree], step => step.Cancel());
+        continue;
     }
 
-    await run.CancelAsync($"lost {string.Join(", ", beamlines.Except(alive))}");
-    beamlines = alive;
-    agreed = await LastAgreedAsync(run) ?? agreed;
-}
-
-Campaign Training(string[] members, Input? history)
-{
-    var c = new Campaign("federated");
-    var start = history is { } earlier
-        ? c.Step("start").Run("cp", earlier.As("earlier.json"), Out("history.json"))
-        : c.Step("start").Run("beamline", "begin", "--out", Out("history.json"));
-
-    var rounds = c.Repeat("round", start, max: 30, (body, round) =>
+    agreed = agree.Output["history.json"];
+    if (bool.Parse(await agree.Output["done"].ReadTextAsync()))
     {
-        Output before = round.Previous["history.json"];
-
-        // 1. Each beamline trains the agreed model on its own frames, and shares only the change of the weights.
-        Input[] updates = AtEach(body, "train", "updates", name => ["--history", before, Attack(name)]);
-
-        // 2. Each tries all updates on its own validation frames, and votes on them.
-        Input[] votes = AtEach(
-            body, "vote", "votes", name => ["--history", before, "--updates", "updates", Attack(name)], updates);
-
-        // 3. Whichever agent wins the activity averages the updates that most accept. The log admits one result.
-        return body.Step("agree").Bash($"""
-            beamline agree --history {before} --updates updates --votes votes --accept {accept} \
-                --out {Out("history.json")} --done {Out("done")}
-            """).Reads([.. updates, .. votes]).Output["done"];
-    });
-
-    // For comparison, each beamline also trains by itself.
-    c.Step("evaluate")
-        .Bash($"beamline evaluate --history {rounds.Output["history.json"]} --alone alone --seed {seed} --out .")
-        .Reads(AtEach(c, "alone", "alone", _ => []))
-        .Writes(Result("model.json"), Result("models.csv"), Result("rounds.csv"));
-    return c;
-
-    // Runs a step where each beamline's frames are. Readers get the results in one folder.
-    Input[] AtEach(Campaign scope, string step, string folder, Func<string, object[]> options, params Input[] inputs) =>
-    [
-        .. members.Select(name => scope.Step(step, name)
-            .Run("beamline", step, "--frames", new Input($"{name}://frames.bin"), options(name), "--out", Out(step))
-            .Reads(inputs).On(name).Output[step].As($"{folder}/{name}")),
-    ];
+        break;
+    }
 }
+
+// For comparison, each beamline also trains by itself.
+c.Step("evaluate").Bash($"beamline evaluate --history {agreed} --alone alone --seed {seed} --out .")
+    .Reads(Gather(AtEach("alone", 1, _ => []), "alone", "alone"))
+    .Writes(Result("model.json"), Result("models.csv"), Result("rounds.csv"));
+
+// Runs a step where each beamline's frames are.
+Activity[] AtEach(string step, int round, Func<string, object[]> options, params Input[] inputs) =>
+[
+    .. beamlines.Select(name => c.Step(step, name, round)
+        .Run("beamline", step, "--frames", new Input($"{name}://frames.bin"), options(name), "--out", Out(step))
+        .Reads(inputs).On(name)),
+];
+
+// The results of such steps in one folder.
+Input[] Gather(Activity[] steps, string file, string folder) =>
+    [.. steps.Zip(beamlines, (step, name) => step.Output[file].As($"{folder}/{name}"))];
 
 string[] Attack(string beamline) => beamline == poisoned ? ["--poison", "10"] : [];
 
-// The newest history that a surviving agent holds.
-async Task<Input?> LastAgreedAsync(CampaignRun run)
+// Waits for a step. While that takes long, it calls the beamlines, and drops the first that does not answer.
+async Task<bool> EndsWithAllAsync(Activity step)
 {
-    foreach (ActivitySummary step in (await client.ListActivitiesAsync(run.Id).ToListAsync()).AsEnumerable().Reverse())
+    while (!await EndsInTimeAsync(step))
     {
-        if (step.State == ActivityState.Completed && step.Name.Contains(".agree")
-            && (await run[step.Name].Output["history.json"].LocateAsync()).Locations
-                .Any(location => beamlines.Contains(location.Agent)))
+        foreach (string name in beamlines)
         {
-            return Campaign.OutputOf(run.Id, step.Name, "history.json");
+            var call = c.Step("call", name, checks).Run("true").On(name);
+            if (!await EndsInTimeAsync(call))
+            {
+                call.Cancel();
+                beamlines = [.. beamlines.Except([name])];
+                return false;
+            }
         }
     }
 
-    return null;
+    return true;
 }
 
-string? Word(string name) =>
-    Array.IndexOf(args, name) is >= 0 and int at && at + 1 < args.Length ? args[at + 1] : null;
+async Task<bool> EndsInTimeAsync(Activity step)
+{
+    var deadline = c.Step("deadline", ++checks).Delay(patience);
+    Task end = step.WaitAsync();
+    if (await Task.WhenAny(end, deadline.WaitAsync()) != end)
+    {
+        return false;
+    }
+
+    deadline.Cancel();
+    await end;
+    return true;
+}

@@ -34,7 +34,7 @@ audit() {
   done
 }
 
-votes_of_west() { { compgen -G "$(root_of west)/campaigns/*/round.vote-west*" || true; } | wc -l; }
+votes_of_west() { { compgen -G "$(root_of west)/campaigns/*/vote-west-*" || true; } | wc -l; }
 
 prepare federated
 start_agents north:beamline east:beamline west:beamline
@@ -59,9 +59,8 @@ for scenario in honest poisoned unprotected dead; do
       ;;
   esac
   log=$results/$scenario.log
-  # After a beamline's death the command reports the canceled first campaign, although the second completes.
-  "$SWARM" campaign run "$here/campaign.cs" -- --seed "$seed" "${options[@]}" >"$log" 2>&1 </dev/null \
-    || [[ $? -eq 5 && $scenario = dead ]] || { tail -n 20 "$log" >&2; die "the campaign failed; see $log"; }
+  "$SWARM" campaign run "$here/campaign.cs" --seed "$seed" "${options[@]}" >"$log" 2>&1 </dev/null \
+    || { tail -n 20 "$log" >&2; die "the campaign failed; see $log"; }
   [ "$scenario" != dead ] || ! is_running "${pid_of[west]}" || die "west was not killed in time"
   "$SWARM" data get last/evaluate "$results/$scenario" >/dev/null
   echo "Stopped after round $(tail -n 1 "$results/$scenario/rounds.csv" | cut -d, -f1). Accuracy on held-out frames:"

@@ -4,15 +4,15 @@ using Swarm.Sdk;
 
 var campaign = new Campaign("zambeze");
 
-campaign.Shell("simulate", "./simulate.sh", script: "B://simulate.sh")
+campaign.Step("simulate").Run("B://simulate.sh")
     .LeavesIn("@agentdir/images");
 
-campaign.Workflow("train", "dask", "A://train.py")
+campaign.Step("train").Python("A://train.py").By("dask")
     .Reads("@agentdir/images", "B://thresholds.txt")
     .WorksIn("@agentdir/tmp")
     .LeavesIn("@workingdir/models");
 
-Activity best = campaign.Python("choose", "A://choose.py", "--metric", "errors")
+Activity best = campaign.Step("choose").Python("A://choose.py", "--metric", "errors")
     .Reads("@workingdir/models")
     .LeavesIn("@agentdir/models");
 

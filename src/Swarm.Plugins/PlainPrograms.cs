@@ -7,7 +7,7 @@ namespace Swarm.Plugins;
 internal static class PlainPrograms
 {
     /// <summary>Whether a plugin's activities can be one.</summary>
-    internal static bool MayRunBy(string plugin) =>
+    private static bool MayRunBy(string plugin) =>
         plugin is "shell" or "python" or "function" or "slurm" or "htcondor" or "lsf" or "pbs" or "flux";
 
     /// <summary>Why an activity is none; null if it is one.</summary>

@@ -506,7 +506,7 @@ public sealed partial class Activity
     public Activity ForEach(SampleSheet sheet)
     {
         // A column that is repeated, or has notes with line breaks, matters only if the command uses it.
-        string command = Unsent.Line ?? string.Join(' ', Unsent.Arguments);
+        string command = string.Join(' ', Unsent.Arguments);
         (int Column, string Name)[] columns =
         [
             .. from column in sheet.Named
@@ -535,10 +535,6 @@ public sealed partial class Activity
     /// <summary>Gives a map this many elements, which differ only in <c>{index}</c>.</summary>
     public Activity ForEach(int count) => With("count", count.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The activity's name. Dispatch warns of that in a command, where only a step reads the files.</summary>
-    public override string ToString()
-    {
-        Campaign.Root.Printed.Add(Name);
-        return Name;
-    }
+    /// <summary>The activity's name.</summary>
+    public override string ToString() => Name;
 }

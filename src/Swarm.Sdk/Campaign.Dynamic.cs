@@ -94,45 +94,6 @@ public sealed partial class Campaign
             file,
             Body(inner => body(inner, new LineItem(inner.Level))));
 
-    /// <summary>Runs some activities only if a result says so.</summary>
-    /// <remarks>
-    /// Case is ignored. Any other content, and also an empty file, fails the block. Later activities run in both cases,
-    /// so put those that must not run into the body.
-    /// </remarks>
-    /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
-    /// <param name="condition">
-    /// A file that says true, yes or 1, or false, no or 0. A missing optional one is false.
-    /// </param>
-    /// <param name="then">Adds the activities to its argument, and returns the one with the results.</param>
-    /// <param name="otherwise">The same for a false condition; null to run nothing then.</param>
-    /// <returns>An activity that completes in both cases. Its output has the results, or is empty.</returns>
-    public Activity If(
-        string name, Output condition, Func<Campaign, Activity> then, Func<Campaign, Activity>? otherwise = null) =>
-        AddBlock(
-            new Expansion(ExpansionKind.Condition, name),
-            condition,
-            Body(then),
-            otherwise is null ? null : Body(otherwise));
-
-    /// <summary>Repeats some activities until a result says stop.</summary>
-    /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
-    /// <param name="start">The activity whose outputs are <see cref="LoopRound.Previous"/> in the first round.</param>
-    /// <param name="max">The most rounds. After the last, the loop completes whatever its result says.</param>
-    /// <param name="body">
-    /// Adds one round's activities to its first argument, and returns the file that says whether to stop, as for
-    /// <see cref="If"/>. The outputs of the activity that writes it are the round's results.
-    /// </param>
-    /// <returns>An activity that completes after the last round. Its output has that round's results.</returns>
-    public Activity Repeat(string name, Activity start, int max, Func<Campaign, LoopRound, Output> body)
-    {
-        Campaign inner = new(Name, null, File) { Parent = this, PreviousName = Placeholders.PreviousOf(Level + 1) };
-        DataRef.Output until = body(inner, new LoopRound(inner.Level)).Reference;
-        return AddBlock(
-            new Expansion(ExpansionKind.Loop, name) { MaxItems = max, Round = 1, Previous = start.Name, Until = until },
-            null,
-            new BodyDraft(inner, until.Activity)).After(start);
-    }
-
     /// <summary>Runs the sub-campaign that an earlier activity describes in a JSON file.</summary>
     /// <remarks>
     /// A name in the file means an activity of the file, or else one that the block waits for. A relative input means a

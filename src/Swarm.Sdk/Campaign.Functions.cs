@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Values;
@@ -10,9 +7,6 @@ namespace Swarm.Sdk;
 // What the functions of a campaign need of it.
 public sealed partial class Campaign
 {
-    private static JsonSerializerOptions CollectionOptions =>
-        field ??= new() { IncludeFields = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
-
     /// <summary>Its latest dispatch, in which its futures are awaited; null before the first.</summary>
     internal CampaignRun? LatestRun { get; private set; }
 
@@ -35,11 +29,6 @@ public sealed partial class Campaign
 
         return activity;
     }
-
-    // A collection for a published program's method is JSON. Its own text would be the name of its type.
-    private static string WordOf(object argument) => argument is System.Collections.IEnumerable and not string
-        ? JsonSerializer.Serialize(argument, CollectionOptions)
-        : string.Create(CultureInfo.InvariantCulture, $"{argument}");
 
     /// <summary>A block that runs one activity for each part of a list. It is not added to the campaign.</summary>
     internal Activity ForEachPart(string name, Output parts, Func<Campaign, FileItem, ActivityDraft> part) => new(

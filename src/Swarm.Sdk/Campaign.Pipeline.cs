@@ -37,8 +37,6 @@ public sealed partial class Campaign
 
     internal TypedTexts Typed { get; } = new();
 
-    internal PrintedActivities Printed { get; } = new();
-
     /// <summary>The campaign itself, or the one that this body belongs to.</summary>
     internal Campaign Root => Parent?.Root ?? this;
 

@@ -14,9 +14,7 @@ public sealed partial class Campaign
     /// <summary>The plugin option that passes the whole command line to a shell.</summary>
     internal const string ShellOption = "shell";
 
-    /// <summary>
-    /// The prefix that <see cref="Bash"/> adds to a script. It has no line break, to preserve line numbers.
-    /// </summary>
+    /// <summary>The prefix of a step's Bash script. It has no line break, to preserve line numbers.</summary>
     internal const string StrictMode = "set -euo pipefail; ";
 
     private readonly List<Activity> _activities = [];
@@ -141,107 +139,6 @@ public sealed partial class Campaign
         return this;
     }
 
-    /// <summary>
-    /// Adds an activity that runs a Bash script with <c>-euo pipefail</c>: a failing command, a failing part of a pipe
-    /// or an unset variable fails the activity.
-    /// </summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="script">The script's text, of one or more lines.</param>
-    /// <param name="program">A program that is fetched into the working directory and made executable.</param>
-    public Activity Bash(string name, string script, Input? program = null) =>
-        // A campaign file that was saved on Windows has CRLF in its multi-line strings.
-        Shell(name, StrictMode + script.Replace("\r\n", "\n", StringComparison.Ordinal), program, "/bin/bash");
-
-    /// <summary>Adds an activity that runs a command line.</summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="line">
-    /// The command line, split by POSIX quoting rules. No shell interprets it unless <paramref name="shell"/> names
-    /// one.
-    /// </param>
-    /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
-    /// <param name="shell">
-    /// An interpreter that receives the whole line; null for none. A shell ignores a failure unless it is that of the
-    /// last command, so prefer <see cref="Bash"/>.
-    /// </param>
-    public Activity Shell(string name, string line, Input? script = null, string? shell = null)
-    {
-        ActivityDraft draft = shell is null
-            ? new ActivityDraft(name, "shell") { Line = line }
-            : new ActivityDraft(name, "shell") { Arguments = [line], Options = { [ShellOption] = shell } };
-        return Add(draft, script);
-    }
-
-    /// <summary>
-    /// Adds an activity that runs a Python script. Select the environment with <see cref="Activity.With"/>:
-    /// <c>"venv"</c>, <c>"conda"</c>, <c>"module"</c>, and <c>"requires"</c> for required packages.
-    /// </summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="script">The script, fetched into the working directory with the modules that it imports.</param>
-    /// <param name="arguments">The script's arguments, passed unchanged.</param>
-    public Activity Python(string name, Input script, params string[] arguments) =>
-        Add(new ActivityDraft(name, "python") { Arguments = [TextOf(script), .. arguments] }, script);
-
-    /// <summary>
-    /// Adds an activity that runs a nested workflow. <c>dask</c> runs a Python script against a cluster with one worker
-    /// per requested core; <c>Client()</c> without arguments connects to it.
-    /// </summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="engine">
-    /// The plugin that runs it: <c>dask</c>, <c>parsl</c>, <c>snakemake</c>, <c>cwltool</c> or a site's own.
-    /// </param>
-    /// <param name="file">The script or workflow, fetched into the working directory.</param>
-    /// <param name="arguments">The workflow's arguments, passed unchanged.</param>
-    public Activity Workflow(string name, string engine, Input file, params string[] arguments) =>
-        Add(new ActivityDraft(name, engine) { Arguments = [TextOf(file), .. arguments] }, file);
-
-    /// <summary>
-    /// Adds an activity that calls a static C# method in a separate process. The return value is written to
-    /// <c>result.json</c>, which can be declared as an output.
-    /// </summary>
-    /// <remarks>
-    /// Build the folder with <c>dotnet publish -o NAME</c>, from a console project or a class library. A console
-    /// program runs with <c>dotnet</c> if the agent has that on <c>PATH</c>, and its container then needs the .NET
-    /// runtime 11 or later. Otherwise it runs on Swarm's own runtime, as a library always does.
-    /// </remarks>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="program">The folder of a published program, named like the program.</param>
-    /// <param name="method">The method with its namespace and type, such as <c>Beam.Scores.Of</c>.</param>
-    /// <param name="arguments">A string, number, Boolean or collection for each required parameter.</param>
-    public Activity Function(string name, Input program, string method, params object[] arguments)
-    {
-        string folder = program.Name ?? (Read(program) is { } reference ? ActivityInput.Of(reference).Name : "");
-        folder = (folder.Length > 0 ? folder : program.Reference.Split('/')[^1]).TrimEnd('/');
-        string[] words = [.. arguments.Select(WordOf)];
-        return Add(new ActivityDraft(name, "function")
-        {
-            Arguments = [$"{folder}/{folder.Split('/')[^1]}.dll", method, .. words],
-        }).Reads(program);
-    }
-
-    /// <summary>
-    /// Adds an activity that runs a command for each element given by <c>ForEach</c>, one at a time per requested core.
-    /// </summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="line">
-    /// The command line, split by POSIX quoting rules, with the placeholders <c>{name}</c> and <c>{index}</c>.
-    /// </param>
-    /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
-    /// <param name="engine">
-    /// The plugin that runs it: <c>map</c>, <c>dask</c>, <c>parsl</c>, or another that supports maps.
-    /// </param>
-    public Activity Map(string name, string line, Input? script = null, string engine = "map") =>
-        Add(new ActivityDraft(name, engine) { Line = line }, script);
-
-    /// <summary>Adds an activity that runs a program with the given arguments, unchanged.</summary>
-    /// <remarks>
-    /// A reference to an output, or one of the folders such as <c>@outputdir</c>, is replaced by its path at the start
-    /// of an argument or directly after a <c>=</c>. An argument that names a missing optional input is removed.
-    /// </remarks>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="argv">The program and its arguments.</param>
-    public Activity Run(string name, params string[] argv) =>
-        Add(new ActivityDraft(name, "shell") { Arguments = argv });
-
     /// <summary>Adds an activity that copies data to a destination.</summary>
     /// <remarks>
     /// The destination is always a folder, and may also be in external storage. If two activities of a campaign put
@@ -259,13 +156,6 @@ public sealed partial class Campaign
     /// <summary>Adds an activity that does nothing, for ordering, benchmarks and tests.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     public Activity Noop(string name) => Add(new ActivityDraft(name, "noop"));
-
-    /// <summary>Adds an activity for any plugin. Set its options with <see cref="Activity.With"/>.</summary>
-    /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="plugin">The plugin's name, as <c>swarm plugin list</c> shows it.</param>
-    /// <param name="arguments">The plugin's positional arguments.</param>
-    public Activity Plugin(string name, string plugin, params string[] arguments) =>
-        Add(new ActivityDraft(name, plugin) { Arguments = arguments });
 
     /// <summary>
     /// Submits the campaign and returns once it is durable. It uses the agent in <c>SWARM_AGENT</c>, or else the first
@@ -376,9 +266,6 @@ public sealed partial class Campaign
         return warnings;
     }
 
-    // Agents substitute a reference by its canonical text, which has no leading './'.
-    private static string TextOf(Input input) => Read(input)?.ToString() ?? input.Reference;
-
     // An invalid reference is reported with the other problems when the campaign is frozen.
     internal static DataRef? Read(Input input)
     {
@@ -392,14 +279,8 @@ public sealed partial class Campaign
         }
     }
 
-    internal Activity Add(ActivityDraft draft, Input? script = null)
+    internal Activity Add(ActivityDraft draft)
     {
-        if (script is { } input)
-        {
-            draft.Inputs.Add(new InputDraft(input, IsScript: true));
-        }
-
-        draft.Printed = Root.Printed.Take(draft.Name);
         Activity activity = new(this, draft);
         lock (Gate)
         {

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swarm.Sdk;
 
-/// <summary>The round for which the body of <see cref="Campaign.Repeat"/> runs.</summary>
+/// <summary>The round of a loop in a stored program.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoopRound
 {
     internal LoopRound(int level)
@@ -9,10 +12,7 @@ public sealed class LoopRound
         Number = Placeholders.Of(level, Placeholders.Number);
     }
 
-    /// <summary>
-    /// The outputs of the previous round, or of the loop's start. Named in a command, they are staged in the folder
-    /// <c>previous</c>, so the round can write files of the same names.
-    /// </summary>
+    /// <summary>The outputs of the previous round, or of the loop's start.</summary>
     public Output Previous { get; }
 
     /// <summary>A placeholder for the round's number, from 1.</summary>

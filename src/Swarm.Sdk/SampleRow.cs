@@ -26,7 +26,7 @@ public sealed class SampleRow
     /// <exception cref="SwarmException">There is no such column, or several that differ.</exception>
     public string Verbatim(string column) => _sheet.Table.Dialect.Verbatim(_record, _sheet.IndexOf(column));
 
-    /// <summary>The text of a cell, quoted as one word for <see cref="Campaign.Bash"/> or a command line.</summary>
+    /// <summary>The text of a cell, quoted as one word for a shell. A step quotes its values by itself.</summary>
     /// <exception cref="SwarmException">There is no such column.</exception>
     public string Quoted(string column) => ShellWords.Quote(this[column]);
 

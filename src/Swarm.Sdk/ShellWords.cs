@@ -173,7 +173,6 @@ public static class ShellWords
     private static FormatException NeedsShell(char c)
     {
         string shown = c == '\n' ? "\\n" : c.ToString();
-        return new FormatException(
-            $"'{shown}' needs a shell: quote it, or use campaign.Bash(name, script)");
+        return new FormatException($"'{shown}' needs a shell: quote it");
     }
 }

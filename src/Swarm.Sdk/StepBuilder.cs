@@ -13,7 +13,7 @@ public sealed partial class StepBuilder
         (_campaign, _step, _keys) = (campaign, step, keys);
 
     /// <summary>
-    /// Adds the activity, with a Bash script as for <see cref="Campaign.Bash"/>. What the script names is declared:
+    /// Adds the activity, with a Bash script that runs with <c>-euo pipefail</c>. What the script names is declared:
     /// activities, outputs and the user's files are its inputs, and each <see cref="StepFile"/> is an output. Other
     /// values are quoted, so each is one word; <c>{flags:raw}</c> inserts one as code.
     /// </summary>
@@ -30,8 +30,8 @@ public sealed partial class StepBuilder
     /// <summary>Adds the activity, with a program and no shell: <c>Run("sort", "-o", Out("x"), input)</c>.</summary>
     /// <remarks>
     /// Give each file as an argument of its own. A file that is joined to other text, as in <c>of=FILE</c>, needs
-    /// <c>Bash</c>, and so does a text that looks like a reference, such as <c>@outputdir</c>. The arguments can have 1
-    /// MiB in all.
+    /// <c>Bash</c>, and so does a text that looks like a reference. For the folder <c>@outputdir</c>, pass
+    /// <see cref="StepFile.OutputDir"/>. The arguments can have 1 MiB in all.
     /// </remarks>
     /// <param name="program">
     /// A name on the agent's <c>PATH</c>, or an absolute path there. Any other text, such as <c>./fit.sh</c> or
@@ -44,7 +44,7 @@ public sealed partial class StepBuilder
     public Activity Run(object program, params object?[]? arguments)
     {
         object file = program is string text && text.Contains('/') && text[0] != '/' ? new Input(text) : program;
-        return Add(name => new ProgramBinder(_campaign).Add(name, "shell", file, arguments));
+        return Add(name => new ProgramBinder(_campaign).Add(name, "shell", [file, arguments]));
     }
 
     /// <summary>Adds the activity, with a Python script: <c>Python("plot.py", table, Result("plot.png"))</c>.</summary>
@@ -56,10 +56,18 @@ public sealed partial class StepBuilder
     /// <param name="arguments">Its arguments, as for <see cref="Run"/>.</param>
     public Activity Python(Input script, params object?[]? arguments)
     {
-        Activity activity = Add(name => new ProgramBinder(_campaign).Add(name, PythonStep.Plugin, script, arguments));
+        Activity activity = Add(name => new ProgramBinder(_campaign).Add(name, PythonStep.Plugin, [script, arguments]));
         activity.Draft.IsPythonStep = true;
         return activity;
     }
+
+    /// <summary>Adds the activity, for any plugin. Set its options with <see cref="Activity.With"/>.</summary>
+    /// <param name="plugin">The plugin's name, as <c>swarm plugin list</c> shows it.</param>
+    /// <param name="arguments">
+    /// Its arguments, as for <see cref="Run"/>. A file in the first place is made executable.
+    /// </param>
+    public Activity Plugin(string plugin, params object?[]? arguments) =>
+        Add(name => new ProgramBinder(_campaign).Add(name, plugin, arguments));
 
     private Activity Add(Func<string, Activity> create)
     {

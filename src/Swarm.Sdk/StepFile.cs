@@ -13,6 +13,15 @@ public sealed class StepFile
     private StepFile(string name, string? resultPath, bool isLog) =>
         (Name, ResultPath, IsLog) = (name, resultPath, isLog);
 
+    /// <summary><c>@agentdir</c>: the campaign's folder on the agent that runs the step.</summary>
+    public static StepFolder AgentDir { get; } = new("@agentdir");
+
+    /// <summary><c>@workingdir</c>: the step's working directory; see <see cref="Activity.WorksIn"/>.</summary>
+    public static StepFolder WorkingDir { get; } = new("@workingdir");
+
+    /// <summary><c>@outputdir</c>: where the step leaves its outputs; see <see cref="Activity.LeavesIn"/>.</summary>
+    public static StepFolder OutputDir { get; } = new("@outputdir");
+
     /// <summary>Its name in the working directory, and among the activity's outputs.</summary>
     public string Name { get; }
 

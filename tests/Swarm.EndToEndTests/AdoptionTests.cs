@@ -16,16 +16,17 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         var c = new Swarm.Sdk.Campaign("c");
         string Until(string gate) => $"until [ -e HOME/{gate} ]; do sleep 0.2; done; ";
         Swarm.Sdk.Activity Add(string name, string gate, string rest) =>
-            c.Bash(name, $"echo {name} $$ - >> HOME/witness; {Until(gate)}{rest}");
+            c.Step(name).Bash($"echo {name} $$ - >> HOME/witness; {Until(gate):raw}{rest:raw}");
         Add("ended", "away", "echo $KEY; seq 5000; cat in > out; echo $SECONDS > HOME/ran")
             .Reads("in").Writes("out").Secret("key", "KEY");
         Add("failed", "away", "exit 7");
         Add("late", "never", "").Within(System.TimeSpan.FromSeconds(6));
         Add("large", "away", "{ head -c 200M /dev/zero && sleep 60; } | tail").Needs(memory: "32 MiB");
         Add("gpu", "back", "echo $CUDA_VISIBLE_DEVICES").Needs(gpus: 1);
-        c.Bash("second", "echo $CUDA_VISIBLE_DEVICES; touch HOME/back").Needs(gpus: 1).After(Add("first", "away", ""));
-        c.Bash("sandbox", $"printf my-; {Until("back")}cat in").Reads("in").With("sandbox", "yes");
-        c.Run("map", "sh", "-c", "echo map{index} $$ - >> HOME/witness; [ {index} != 0 ] || exit 3; "
+        c.Step("second").Bash("echo $CUDA_VISIBLE_DEVICES; touch HOME/back").Needs(gpus: 1)
+            .After(Add("first", "away", ""));
+        c.Step("sandbox").Bash($"printf my-; {Until("back"):raw}cat in").Reads("in").With("sandbox", "yes");
+        c.Step("map").Run("sh", "-c", "echo map{index} $$ - >> HOME/witness; [ {index} != 0 ] || exit 3; "
             + $"{Until("away")}[ {{index}} = 1 ] || {Until("back")}").By("map").ForEach(4).Needs(2);
         await c.DispatchAsync();
         """;

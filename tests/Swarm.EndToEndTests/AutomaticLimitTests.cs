@@ -14,7 +14,7 @@ public sealed class AutomaticLimitTests(TestPrograms programs, ITestOutputHelper
         var campaign = new Campaign("samples");
         foreach (string sample in args[2..])
         {
-            campaign.Bash($"hold-{sample}", """
+            campaign.Step("hold", sample).Bash("""
                 mib=$(($(stat -c %s in) / 1024 * $(head -n 1 in)))
                 { head -c ${mib}M /dev/zero; sleep 3; } | tail -c ${mib}M >/dev/null
                 echo $SWARM_MEMORY_MIB >out

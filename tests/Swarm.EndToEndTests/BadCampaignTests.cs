@@ -27,8 +27,6 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
         await RefusedAsync(swarm, Usage, "'twice'|a unique name", "--noop", "twice", "--noop", "twice");
         await RefusedAsync(swarm, Usage, "'negative'|use positive amounts", "--noop", "negative", "--cores", "-1");
         await RefusedAsync(
-            swarm, Usage, "'piped'|needs a shell|campaign.Bash(", "--line", "piped", "cat a | sort");
-        await RefusedAsync(
             swarm, Usage, "'missing.txt'|put it there", "--bash", "reader", "true", "--reads", "missing.txt");
         await RefusedAsync(swarm, Usage, "10485760 bytes|put it in a file", "--big", "big", "10485760");
         await RefusedAsync(swarm, Usage, "1000001|1000000 are allowed|split it", "--many", "1000001");

@@ -16,8 +16,8 @@ public sealed class CapabilityTests(TestPrograms programs, ITestOutputHelper out
             "a", new AgentLaunchOptions(["unshare", "--map-current-user", "--keep-caps"], [], []));
         swarm.Home.File("c.cs", """
             var c = new Swarm.Sdk.Campaign("c");
-            c.Bash("plain", "grep -x 'CapPrm:.0*' /proc/self/status");
-            c.Bash("sandboxed", "true").With("sandbox", "yes");
+            c.Step("plain").Bash("grep -x 'CapPrm:.0*' /proc/self/status");
+            c.Step("sandboxed").Bash("true").With("sandbox", "yes");
             await c.DispatchAsync();
             """);
 

@@ -31,8 +31,8 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
         Use(channel.WriteTool("micromamba"));
         Home.File("env.yaml", $"channels: ['{channel.Url}']\ndependencies: [beam]\nvariables: {{MORE: more}}\n");
         await FailAsync("""
-            c.Bash("list", "beam; exit 3").Conda("beam");
-            c.Bash("file", "echo $(beam) ${MORE-}; exit 3").Conda("env.yaml");
+            c.Step("list").Bash("beam; exit 3").Conda("beam");
+            c.Step("file").Bash("echo $(beam) ${MORE-}; exit 3").Conda("env.yaml");
             """);
         channel.AddPackage("2.0");
 
@@ -60,7 +60,7 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
     {
         string first = Add("1");
         Configure($"execution:\n  modules: {{paths: [{Folder.Below("modules")}]}}");
-        await FailAsync("""c.Bash("use", "echo $(printenv BEAM STRAY); exit 3").Modules("beam");""");
+        await FailAsync("""c.Step("use").Bash("echo $(printenv BEAM STRAY); exit 3").Modules("beam");""");
         string second = Add("2");
 
         await AssertRunAsync("use", "1");
@@ -80,8 +80,8 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
         Folder.Write("lab/conda-meta/history", "");
         Home.File("p.py", "import sys\nprint('in', sys.prefix.endswith('/lab'))\nsys.exit(3)\n");
         await FailAsync($"""
-            c.Python("venv", "p.py").With("venv", "{lab}");
-            c.Python("conda", "p.py").With("conda", "{lab}");
+            c.Step("venv").Python("p.py").With("venv", "{lab}");
+            c.Step("conda").Python("p.py").With("conda", "{lab}");
             """);
 
         foreach (string activity in new[] { "venv", "conda" })
@@ -109,7 +109,7 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
         rsync.Write("set/deep/a", "one "u8.ToArray());
         Configure($"movers: {{rsyncPasswordFile: {rsync.PasswordFile}}}");
         await FailAsync($"""
-            c.Bash("use", "cat set/deep/a b; exit 3")
+            c.Step("use").Bash("cat set/deep/a b; exit 3")
                 .Reads("{rsync.Ref("set")}", "{ftp.UrlOf(Folder.Write("b", "two"))}");
             """);
 
@@ -138,9 +138,9 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
             """);
         await FailAsync($"""
             string line = "echo $(cat /word) $TEXT $API_TOKEN $STRAY > x; cat x; exit 3";
-            c.Shell("pulled", line, shell: "/bin/sh").Container("{image}")
+            c.Step("pulled").Bash(line).Container("{image}")
                 .Env("TEXT", "it's $HOME").Env("API_TOKEN", "hunter22");
-            c.Shell("file", line, shell: "/bin/sh").Container("one.tar");
+            c.Step("file").Bash(line).Container("one.tar");
             """);
         await PushAsync("two");
 

@@ -26,9 +26,9 @@ public sealed class DebugTests : IAsyncLifetime
         c.Step("gaps").Bash($"cat {bad} {new UserFile("gone")} {make}/n");
         c.Step("report").Bash($"cat {new[] { make.Output["d/n"], bad.Output }.Survivors()}; echo $SWARM_MISSING");
         c.ForEachFile("each", make.Output["d"], (body, file) => body.Step("show").Bash($"cat {file}"));
-        c.Bash("paths", "cat @agentdir/make/d/n store/y > @outputdir/copy; cat copy")
+        c.Step("paths").Bash("cat @agentdir/make/d/n store/y > @outputdir/copy; cat copy")
             .Reads("@agentdir/make/d/n", "repository://store").Writes("copy");
-        c.Run("words", "cat", $"{make.Output["d/n"]}").Reads(make.Output["d/n"]);
+        c.Step("words").Run("cat", make.Output["d/n"]).Reads(make.Output["d/n"]);
         c.Noop("idle");
         await c.DispatchAsync();
         """";

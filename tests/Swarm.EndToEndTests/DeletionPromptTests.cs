@@ -32,8 +32,8 @@ public sealed class DeletionPromptTests(TestPrograms programs, ITestOutputHelper
         string program = swarm.Home.File("model.cs", """
             using Swarm.Sdk;
             Campaign campaign = new(args[0]);
-            _ = args[0] == "training" ? campaign.Bash("train", "echo 1 > model").Writes("model")
-                : campaign.Bash("use", "true").Reads(Campaign.OutputOf("training", "train", "model"));
+            _ = args[0] == "training" ? campaign.Step("train").Bash("echo 1 > model").Writes("model")
+                : campaign.Step("use").Bash("true").Reads(Campaign.OutputOf("training", "train", "model"));
             await campaign.DispatchAsync();
             """);
         await CompileAsync("campaign", "run", program, "--id", "training", "--", "training");

@@ -225,7 +225,7 @@ public sealed class EngineProjectTests(TestPrograms programs, ITestOutputHelper 
 
         CommandResult result = await RunAsync(home, """
             var c = new Swarm.Sdk.Campaign("old");
-            c.Workflow("flow", "snakemake", "Snakefile", "all");
+            c.Step("flow").Plugin("snakemake", new Swarm.Sdk.Input("Snakefile"), "all");
             await c.DispatchAsync();
             """, "--local");
 

@@ -441,8 +441,9 @@ public sealed class FunctionTests(SoloSwarm solo, TestPrograms programs, ITestOu
 
         CommandResult result = await RunAsync(home, $"""
             var c = new Swarm.Sdk.Campaign("library");
-            c.Function("a", "library", "{typeof(PublishedFunctions)}.Square", 3).Writes("result.json");
-            c.Function("b", "library", "{typeof(FunctionTests)}.Any");
+            c.Step("a").Plugin("function", "library/library.dll", "{typeof(PublishedFunctions)}.Square", 3)
+                .Reads("library").Writes("result.json");
+            c.Step("b").Plugin("function", "library/library.dll", "{typeof(FunctionTests)}.Any").Reads("library");
             await c.DispatchAsync();
             """, "--local", "--results", "out");
 

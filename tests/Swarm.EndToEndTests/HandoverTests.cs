@@ -29,7 +29,7 @@ public sealed class HandoverTests(TestPrograms programs, ITestOutputHelper outpu
             string parent = File.ReadAllText("/proc/self/stat").Split(' ')[3];
             Console.WriteLine($"runtime: {File.ReadAllText($"/proc/{parent}/maps").Contains("libcoreclr")}");
             Swarm.Sdk.Campaign campaign = new("one");
-            campaign.Bash("step", "true");
+            campaign.Step("step").Bash("true");
             await campaign.DispatchAsync();
             """);
 

@@ -46,8 +46,7 @@ public sealed class LlamaServerTests(TestPrograms programs, ITestOutputHelper ou
             Campaign campaign = new("jobs");
             for (int i = 0; i < 6; i++)
             {
-                campaign.Bash(
-                    $"job-{i}",
+                campaign.Step("job", i).Bash(
                     "until grep -qs Question {{home.Folder}}/swarm-lab-*/*/policy.jsonl; do sleep 0.2; done; "
                     + "! grep -qsFf {{home.File("key")}} /proc/[0-9]*/cmdline").Takes(TimeSpan.FromSeconds(60));
             }

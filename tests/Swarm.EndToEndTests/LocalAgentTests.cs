@@ -262,7 +262,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     {
         string file = Home.File("p.cs", """
             var campaign = new Swarm.Sdk.Campaign("paths");
-            var step = campaign.Bash("v", "tool > v; echo $LANG ${LC_NUMERIC-} >> v").Writes("v").Repeatable();
+            var step = campaign.Step("v").Bash("tool > v; echo $LANG ${LC_NUMERIC-} >> v").Writes("v").Repeatable();
             if (args.Length > 0) step.After(campaign.Approval("hold"));
             await campaign.DispatchAsync();
             """);

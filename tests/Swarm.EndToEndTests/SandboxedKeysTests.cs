@@ -28,8 +28,8 @@ public sealed class SandboxedKeysTests(TestPrograms programs, ITestOutputHelper 
         swarm.Home.File("c.cs", $"""
             var c = new Swarm.Sdk.Campaign("keys");
             string look = "test -d {_data}/other && test ! -e {_data}/swarm/secret";
-            c.Bash("worker", look + " && test ! -e {_data}/state/swarm/service").On("a");
-            c.Bash("agent", look).On("b");
+            c.Step("worker").Bash(look + " && test ! -e {_data}/state/swarm/service").On("a");
+            c.Step("agent").Bash(look).On("b");
             await c.DispatchAsync();
             """);
 

@@ -124,7 +124,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
             var (limit, lease) = (TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
             c.Step("job").Bash("{{line}}").By("slurm");
             c.Step("script").Bash("{{line}}").Within(limit).Lease(lease);
-            c.Map("map", "sh -c '{{line}}'").With("count", "2").Within(limit).Lease(lease);
+            c.Step("map").Run("sh", "-c", "{{line}}").By("map").With("count", "2").Within(limit).Lease(lease);
             await c.DispatchAsync();
             """);
         await Until.HoldsAsync(() => File.ReadAllLines(runs).Length == 3 || run.IsCompleted, Limit, "all run");

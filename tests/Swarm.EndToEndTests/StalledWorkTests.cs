@@ -20,8 +20,8 @@ public sealed class StalledWorkTests(TestPrograms programs, ITestOutputHelper ou
         string template = swarm.Home.File("template.cs", $$"""
             using Swarm.Sdk;
             Campaign campaign = new("template");
-            campaign.Bash("reduce", "test -e {{licence}}").Reads(Trigger.File).On("calc");
-            campaign.Bash("tidy", "test -e {{licence}}").On("scope");
+            campaign.Step("reduce").Bash("test -e {{licence}}").Reads(Trigger.File).On("calc");
+            campaign.Step("tidy").Bash("test -e {{licence}}").On("scope");
             await campaign.DispatchAsync();
             """);
         await using ChildProgram add = swarm.Home.Start(

@@ -61,13 +61,13 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         var c = new Campaign("contract");
         foreach (int lines in new[] { 3, 68000 })
         {
-            var make = c.Bash($"make-{lines}", $"sh -e make.sh {lines}").Reads("make.sh").Writes("d");
+            var make = c.Step("make", lines).Bash($"sh -e make.sh {lines}").Reads("make.sh").Writes("d");
             (string, Input)[] sources = [("user", new UserFile($"{lines}/d")), ("made", make.Output)];
             foreach (var (source, d) in sources)
             {
-                c.Bash($"read-{source}-{lines}", "sh -e read.sh > seen")
+                c.Step("read", source, lines).Bash("sh -e read.sh > seen")
                     .Reads("read.sh", d).Writes("seen", "linked")PLACE;
-                c.Bash($"change-{source}-{lines}", "sh -e change.sh > seen")
+                c.Step("change", source, lines).Bash("sh -e change.sh > seen")
                     .Reads("change.sh", lines == 3 ? d : d.Writable()).Writes("seen")PLACE;
             }
         }
@@ -168,7 +168,7 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
             home.File("c.cs", $"""
                 using Swarm.Sdk;
                 var c = new Campaign("marked");
-                c.Bash("use", "cp -r d e; chmod 644 e/{file}; echo 2 >> e/{file}; find d -type l > links")
+                c.Step("use").Bash("cp -r d e; chmod 644 e/{file}; echo 2 >> e/{file}; find d -type l > links")
                     .Reads("file://{home.File("d")}".ReadOnly()).On("{agent}").Saves("links");
                 await c.DispatchAsync();
                 """);
@@ -193,7 +193,7 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         swarm.Home.File("c.cs", $"""
             using Swarm.Sdk;
             var c = new Campaign("mounted");
-            c.Bash("use", "test -L d/large && ! chmod 600 d/large").Reads("file://{data}".ReadOnly());
+            c.Step("use").Bash("test -L d/large && ! chmod 600 d/large").Reads("file://{data}".ReadOnly());
             await c.DispatchAsync();
             """);
 

@@ -13,7 +13,7 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         using Swarm.Sdk;
         Campaign campaign = new("template");
         string files = args.Length > 0 ? args[0] : $"$(cat {Trigger.Files}/*)";
-        campaign.Bash("record", $"echo \"{files}\" >> {{swarm.ExecutionLog}}");
+        campaign.Step("record").Bash($"echo \"{files:raw}\" >> {{swarm.ExecutionLog}}");
         await campaign.DispatchAsync();
         """);
 
@@ -104,7 +104,7 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         string template = swarm.Home.File("sets.cs", $$"""
             using Swarm.Sdk;
             Campaign campaign = new("sets");
-            campaign.Bash("record", $"echo {args[0]} incoming/* $(ls input | wc -l) >> {{swarm.ExecutionLog}}")
+            campaign.Step("record").Bash($"echo {args[0]} incoming/* $(ls input | wc -l) >> {{swarm.ExecutionLog}}")
                 .Reads(Trigger.File, Trigger.Files).On("desk");
             await campaign.DispatchAsync();
             """);
@@ -140,8 +140,8 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         string template = swarm.Home.File("changed.cs", $$"""
             using Swarm.Sdk;
             Campaign campaign = new("changed");
-            Activity rewrite = campaign.Bash("rewrite", "printf b > {{folder}}/r1/a");
-            campaign.Bash("read", "true").Reads(Trigger.File).After(rewrite);
+            Activity rewrite = campaign.Step("rewrite").Bash("printf b > {{folder}}/r1/a");
+            campaign.Step("read").Bash("true").Reads(Trigger.File).After(rewrite);
             await campaign.DispatchAsync();
             """);
         (await swarm.RunAsync(

@@ -21,8 +21,8 @@ public sealed class WholeNodeSiteTests(TestPrograms programs, ITestOutputHelper 
         await AddAsync(swarm, Agent);
         string file = swarm.Home.File("c.cs", """
             var campaign = new Swarm.Sdk.Campaign("c");
-            campaign.Bash("memory", "true").Needs(memory: "8 GiB").By("slurm");
-            campaign.Bash("gpus", "true").Needs(gpus: 1).By("slurm");
+            campaign.Step("memory").Bash("true").Needs(memory: "8 GiB").By("slurm");
+            campaign.Step("gpus").Bash("true").Needs(gpus: 1).By("slurm");
             await campaign.DispatchAsync();
             """);
 
@@ -46,8 +46,9 @@ public sealed class WholeNodeSiteTests(TestPrograms programs, ITestOutputHelper 
             """);
         string file = swarm.Home.File("c.cs", """
             var campaign = new Swarm.Sdk.Campaign("c");
-            var first = campaign.Bash("worker", "echo $SWARM_WORKER > x").Needs(memory: "8 GiB", gpus: 1).Writes("x");
-            campaign.Bash("job", "test $SWARM_MEMORY_MIB = 8192").Needs(memory: "8 GiB", gpus: 1).By("slurm")
+            var first =
+                campaign.Step("worker").Bash("echo $SWARM_WORKER > x").Needs(memory: "8 GiB", gpus: 1).Writes("x");
+            campaign.Step("job").Bash("test $SWARM_MEMORY_MIB = 8192").Needs(memory: "8 GiB", gpus: 1).By("slurm")
                 .Reads(first.Output);
             await campaign.DispatchAsync();
             """);

@@ -7,7 +7,7 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
 {
     private const string Campaign = """
         var campaign = new Swarm.Sdk.Campaign("c");
-        campaign.Run("a", "tool").Stdout("x").Repeatable();
+        campaign.Step("a").Run("tool").Stdout("x").Repeatable();
         await campaign.DispatchAsync();
         """;
 
@@ -85,8 +85,8 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
             var campaign = new Swarm.Sdk.Campaign("c");
             foreach (int i in new[] { 0, 1 })
             {
-                campaign.Bash($"one{i}", "tool").Needs(cores: 2).Priority(1).Writes("x");
-                campaign.Map($"map{i}", "tool").ForEach(3).Writes("x");
+                campaign.Step($"one{i}").Bash("tool").Needs(cores: 2).Priority(1).Writes("x");
+                campaign.Step($"map{i}").Run("tool").By("map").ForEach(3).Writes("x");
             }
             await campaign.DispatchAsync();
             """);

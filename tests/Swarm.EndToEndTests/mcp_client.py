@@ -21,8 +21,8 @@ using Swarm.Sdk;
 Console.WriteLine($"input: [{Console.In.ReadToEnd()}], arguments: {string.Join(' ', args)}");
 Console.WriteLine($"from the environment: {Environment.GetEnvironmentVariable("ARCHIVE_TOKEN")}");
 var campaign = new Campaign("loop");
-var count = campaign.Bash("count", "seq 100000 | tee n.txt").Writes("n.txt");
-campaign.Bash("total", "echo password=hunter22; tial -1 n.txt >total.txt").Reads(count.Output).Writes("total.txt");
+var count = campaign.Step("count").Bash("seq 100000 | tee n.txt").Writes("n.txt");
+campaign.Step("total").Bash("echo password=hunter22; tial -1 n.txt >total.txt").Reads(count.Output).Writes("total.txt");
 await (await campaign.DispatchAsync()).Completion;
 """
 

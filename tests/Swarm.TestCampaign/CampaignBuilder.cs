@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Tests;
 using Process = System.Diagnostics.Process;
 
 namespace Swarm.TestCampaign;
@@ -41,8 +42,8 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         {
             Input data = input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input);
             data = (input == StepInput.TriggerFile ? Trigger.File : data).As($"in/{index}");
-            data = step.HasSurvivors ? MakeOptional(data) : data;
-            return step.HasWritableInputs ? MakeWritable(data) : data;
+            data = step.HasSurvivors ? data.IfCompleted() : data;
+            return step.HasWritableInputs ? data.Writable() : data;
         }
 
         Activity Program(Activity activity) => activity
@@ -51,22 +52,23 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         return step.Kind switch
         {
             StepKind.Bash when step.IsFunction => Program(Call(scope, step, item)),
-            StepKind.Bash => Program(scope.Bash(step.Name, $"ITEM={item}\n{step.Command}")),
-            StepKind.Run => Program(scope.Run(step.Name, step.Command)),
-            StepKind.Map => Program(scope.Map(step.Name, "bash -euo pipefail -c 'ITEM=$0; eval \"$SCRIPT\"' {item}"))
-                .Env("SCRIPT", step.Command).ForEach("item", Enumerable.Range(1, step.Count)),
+            StepKind.Bash => Program(scope.Step(step.Name).Bash($"ITEM={item}\n{step.Command:raw}")),
+            StepKind.Run => Program(scope.Step(step.Name).Run(step.Command)),
+            StepKind.Map => Program(scope.Step(step.Name)
+                .Run("bash", "-euo", "pipefail", "-c", "ITEM=$0; eval \"$SCRIPT\"", "{item}"))
+                .By("map").Env("SCRIPT", step.Command).ForEach("item", Enumerable.Range(1, step.Count)),
             StepKind.Transfer => scope.Transfer(step.Name, OutputOf(step.Reads[0]), step.Writes[0]),
             StepKind.Approval => scope.Approval(step.Name),
             StepKind.ForEachLine => scope.ForEachLine(
                 step.Name, OutputOf(step.Reads[0]), (body, line) => AddAll(body, step.Body, line.Text, null)),
             StepKind.ForEachFile => scope.ForEachFile(
                 step.Name, OutputOf(step.Reads[0]), (body, file) => AddAll(body, step.Body, file.Name, file.Content)),
-            StepKind.If => scope.If(
+            StepKind.If => scope.StoredIf(
                 step.Name,
                 OutputOf(step.Reads[0]),
                 body => AddAll(body, step.Body, "", null),
                 step.Otherwise.Count == 0 ? null : body => AddAll(body, step.Otherwise, "", null)),
-            StepKind.Repeat => scope.Repeat(
+            StepKind.Repeat => scope.StoredRepeat(
                 step.Name,
                 _activities[step.Reads[0].From],
                 step.Count,
@@ -81,7 +83,7 @@ internal sealed class CampaignBuilder(CampaignDescription description)
     {
         Campaign inner = new("inner");
         string json = inner.ToSubCampaign(AddAll(inner, step.Body, "", null).Output);
-        Activity plan = scope.Bash($"{step.Name}.expand.plan", "base64 -d <<< $PLAN > plan")
+        Activity plan = scope.Step($"{step.Name}.expand.plan").Bash("base64 -d <<< $PLAN > plan")
             .Env("PLAN", Convert.ToBase64String(Encoding.UTF8.GetBytes(json))).Reads(source).Writes("plan")
             .StayAtSite();
         IEnumerable<string> outer = step.Body.SelectMany(one => one.Reads).Select(input => input.From)
@@ -110,12 +112,12 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
         if (step.SavedIn is { } folder)
         {
-            Save(activity, folder);
+            activity.InStep("saving").SavesIn(folder);
         }
 
         if (step.Copies > 0)
         {
-            KeepCopies(activity, step.Copies);
+            activity.Copies(step.Copies);
         }
 
         if (step.IsBatchJob)
@@ -125,17 +127,17 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
         if (step.IsInOrder)
         {
-            PutInOrder(activity);
+            activity.InOrder();
         }
 
         if (step.IsKeyed)
         {
-            KeyByLine(activity);
+            activity.Keyed();
         }
 
         if (step is { HasSurvivors: true, Body.Count: > 0 })
         {
-            GatherSurvivors(activity);
+            activity.Survivors();
         }
 
         if (step.Tag is { } tag)
@@ -162,7 +164,6 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         return activity;
     }
 
-    // Methods of their own, so that the rest runs with an SDK that does not have these calls.
     private static Activity Call(Campaign scope, Step step, string item)
     {
         string script = step.Command;
@@ -173,18 +174,4 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             _ = bash.ExitCode == 0 ? 0 : throw new InvalidOperationException($"exit code {bash.ExitCode}");
         });
     }
-
-    private static void PutInOrder(Activity activity) => activity.InOrder();
-
-    private static void Save(Activity activity, string folder) => activity.InStep("saving").SavesIn(folder);
-
-    private static void KeepCopies(Activity activity, int count) => activity.Copies(count);
-
-    private static Input MakeWritable(Input input) => input.Writable();
-
-    private static Input MakeOptional(Input input) => input.IfCompleted();
-
-    private static void KeyByLine(Activity activity) => activity.Keyed();
-
-    private static void GatherSurvivors(Activity activity) => activity.Survivors();
 }

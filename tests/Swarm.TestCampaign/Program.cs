@@ -1,5 +1,6 @@
 using Swarm.Sdk;
 using Swarm.TestCampaign;
+using Swarm.Tests;
 
 // Builds a campaign from a file with its description, or from its arguments: the name, then activities, each followed
 // by its options. Prints the id after dispatching, and exits.
@@ -29,10 +30,9 @@ while (arguments.TryDequeue(out string? verb))
     string value = arguments.Dequeue();
     switch (verb)
     {
-        case "--bash": Keep(campaign.Shell(value, arguments.Dequeue(), shell: "/bin/bash")); break;
-        case "--line": Keep(campaign.Shell(value, arguments.Dequeue())); break;
+        case "--bash": Keep(campaign.Step(value).Bash(arguments.Dequeue())); break;
         case "--noop": Keep(campaign.Noop(Unescape(value))); break;
-        case "--big": Keep(campaign.Run(value, "/bin/echo", new string('x', int.Parse(arguments.Dequeue())))); break;
+        case "--big": Keep(Big(value, int.Parse(arguments.Dequeue()))); break;
         case "--approval": Keep(campaign.Approval(value)); break;
         case "--if": Keep(If(value, arguments.Dequeue())); break;
         case "--many": Many(int.Parse(value)); break;
@@ -72,7 +72,9 @@ static string Unescape(string text) => text.Replace("\\0", "\0");
 
 // If the last activity's output says so, runs the script as NAME.first, and then NAME.second.
 Activity If(string name, string script) =>
-    campaign.If(name, activity!.Output, body => body.Noop("second").After(body.Bash("first", script)));
+    campaign.StoredIf(name, activity!.Output, body => body.Noop("second").After(body.Step("first").Bash(script)));
+
+Activity Big(string name, int length) => campaign.Step(name).Run("/bin/echo", new string('x', length));
 
 void Many(int count)
 {
@@ -87,6 +89,6 @@ void Heavy(int count)
 {
     for (int i = 0; i < count; i++)
     {
-        campaign.Run($"h{i}", ["/bin/echo", .. Enumerable.Repeat(new string('x', 100 << 10), 9)]);
+        campaign.Step($"h{i}").Run("/bin/echo", Enumerable.Repeat(new string('x', 100 << 10), 9));
     }
 }

@@ -75,9 +75,8 @@ internal sealed class SwarmSteps(ProgramDescription description) : IProgramSteps
     {
         string write = step.Files == 0 ? "echo $value > out"
             : $"mkdir out; for i in $(seq {step.Files}); do echo $value > out/$value$i; done";
-        Activity activity = _campaign
-            .Bash(step.Name, $"input={(step.Input is null ? "" : "$(cat in)")}\n{ScriptOf(step)}\n{write}")
-            .Writes("out");
+        string script = $"input={(step.Input is null ? "" : "$(cat in)")}\n{ScriptOf(step)}\n{write}";
+        Activity activity = _campaign.Step(step.Name).Bash(script).Writes("out");
         return step.Input is null ? activity
             : activity.Reads(_activities[step.Input].Output[Path.Join("out", step.InputFile)].As("in"));
     }

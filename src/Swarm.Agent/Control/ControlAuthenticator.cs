@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;

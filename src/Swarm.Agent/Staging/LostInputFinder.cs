@@ -1,5 +1,6 @@
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 

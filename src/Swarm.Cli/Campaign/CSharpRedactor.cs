@@ -20,9 +20,8 @@ internal sealed partial class CSharpRedactor
     // reflection would compile the whole SDK into the native program.
     private static readonly HashSet<string> s_naming =
     [
-        "Approval", "Bash", "DispatchAsync", "Equals", "Expand", "ForEachFile", "ForEachLine", "Function", "If", "Map",
-        "Noop", "OutputOf", "Parameter", "Plugin", "Python", "ReadSheet", "Repeat", "Run", "Shell", "Step", "ToString",
-        "ToSubCampaign", "Transfer", "Webhook", "Workflow",
+        "Approval", "Bash", "DispatchAsync", "Equals", "Expand", "ForEachFile", "ForEachLine", "Noop", "OutputOf",
+        "Parameter", "Plugin", "Python", "ReadSheet", "Run", "Step", "ToString", "ToSubCampaign", "Transfer", "Webhook",
         "Secret", "Out", "Result", "Log", "Reads", "Writes", "Saves", "GetEnvironmentVariable", "ReadAllText",
         "ReadAllTextAsync", "Combine",
     ];

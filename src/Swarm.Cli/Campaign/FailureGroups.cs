@@ -1,7 +1,6 @@
 using Swarm.Analysis.Findings;
 using Swarm.Cli.Output;
 using Swarm.Model;
-using Swarm.Plugins;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -57,10 +56,7 @@ internal sealed class FailureGroups(string campaign, string agentFlag)
                 ? $"\n{MessageLayout.NodeHint(later.SuspectGroup!, node)}" : "";
         IEnumerable<string> message = MessageLayout.Indent(CampaignReports.LinesOf(activity.Message + hint));
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
-
-        // An older agent does not tell which activities can be recreated.
-        bool isPlain = !activity.CannotBeRecreated && PlainPrograms.MayRunBy(activity.Plugin)
-            && activity.Name != ProgramActivity.Name;
+        bool isPlain = !activity.CannotBeRecreated && activity.Name != ProgramActivity.Name;
         string[] debug = isPlain ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];

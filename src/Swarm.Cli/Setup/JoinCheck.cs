@@ -28,7 +28,7 @@ internal static class JoinCheck
         string word = Guid.NewGuid().ToString("N");
         Sdk.Campaign campaign = new($"join-{host}", file: "");
         Sdk.Activity Step(string name, string agent, string script) =>
-            campaign.Bash(name, script).On(agent).Needs(Cores);
+            campaign.Step(name).Bash(script).On(agent).Needs(Cores);
         Sdk.Activity send = Step("send", issuer, $"seq -f '{word} %g' 10000 > sent").Writes("sent").Intermediate();
         Sdk.Activity answer =
             Step("answer", host, "tac sent > answer").Reads(send.Output).Writes("answer").Intermediate();

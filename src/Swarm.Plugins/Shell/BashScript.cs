@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Plugins.Shell;
 
-/// <summary>Makes a script of <c>campaign.Bash</c> that has several lines report the one in which it fails.</summary>
+/// <summary>Makes a step's Bash script that has several lines report the one in which it fails.</summary>
 /// <remarks>
 /// Bash replaces itself with a script's last program, which therefore gets signals and reports a crash directly. An ERR
 /// trap prevents that, so the trap is removed before such a last line. A script is left unchanged where that could

@@ -8,11 +8,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal string Plugin { get; set; } = plugin;
 
-    /// <summary>The plugin's arguments; unused if <see cref="Line"/> is set.</summary>
+    /// <summary>The arguments for its plugin.</summary>
     internal IReadOnlyList<string> Arguments { get; init; } = [];
-
-    /// <summary>A command line that is split when the campaign is frozen.</summary>
-    internal string? Line { get; init; }
 
     internal Dictionary<string, string> Options { get => field ??= new(StringComparer.Ordinal); private set; }
 
@@ -133,9 +130,6 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     /// <summary>The folder of its Snakemake or CWL project; null if it runs none.</summary>
     internal string? Project { get; set; }
-
-    /// <summary>The names of the activities that became text just before it was added.</summary>
-    internal IReadOnlyList<string> Printed { get; set; } = [];
 
     /// <summary>The outputs that its readers do not mean when they name the activity.</summary>
     internal IReadOnlyList<string> Logs { get; set; } = [];

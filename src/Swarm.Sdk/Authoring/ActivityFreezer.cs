@@ -8,7 +8,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
     /// <summary>Builds the spec, omitting invalid values.</summary>
     internal ActivitySpec Freeze()
     {
-        IReadOnlyList<string> arguments = ParseArguments();
+        IReadOnlyList<string> arguments = PythonStep.ArgumentsOf(_draft);
         if (_draft.UnencodableValue is { } unencodable)
         {
             AddProblem(
@@ -162,22 +162,6 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
     {
         Resources plain = Read(_draft.Needs.WithoutMemory, "write cores as a number") ?? Resources.OneCore;
         return Read(() => _draft.Needs.WithMemory(plain), "write it with a unit, such as \"2 GiB\"") ?? plain;
-    }
-
-    private IReadOnlyList<string> ParseArguments()
-    {
-        if (_draft.Line is not { } line)
-        {
-            return PythonStep.ArgumentsOf(_draft);
-        }
-
-        IReadOnlyList<string>? words = Read(() => ShellWords.Split(line), "correct the command line");
-        if (words is { Count: 0 })
-        {
-            AddProblem("its command line is empty", "name a program");
-        }
-
-        return words ?? [];
     }
 
     private ActivityInput? InputOf(InputDraft input) => Named(input) is { } named

@@ -18,10 +18,10 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The folders of its Snakemake and CWL projects, by the names of their activities.</summary>
     internal Dictionary<string, string> Projects { get; init; } = [];
 
-    /// <summary>Whether an importer added the steps, so that a swarm without steps may run it without them.</summary>
+    /// <summary>Whether an importer added the steps, which then only group its activities.</summary>
     internal bool StepsAreLabels { get; init; }
 
-    /// <summary>Whether it has steps or places of results, which a program for release 0.2.0 cannot have.</summary>
+    /// <summary>Whether it has steps or places of results.</summary>
     internal bool IsPipeline => Graph.Settings.IsOpen || Graph.Activities.SelectMany(one => one.WithBodies())
         .Any(activity => (activity.Step is not null && !StepsAreLabels) || activity.Results.Count > 0);
 

@@ -12,7 +12,6 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
     [
         .. campaign.Warnings.Distinct(),
         .. campaign.Parameters?.Warnings ?? [],
-        .. PrintedActivities.WarningsFor(campaign),
     ];
 
     /// <summary>Whether a step is forced, so that the others are to be reused.</summary>

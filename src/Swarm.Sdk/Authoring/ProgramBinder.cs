@@ -5,13 +5,12 @@ internal sealed class ProgramBinder(Campaign campaign)
 {
     /// <summary>Adds the activity.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="plugin">The plugin that takes the program as its first argument.</param>
-    /// <param name="program">A file, or the name of a program on the agent.</param>
-    /// <param name="arguments">The values; null is one value that is null.</param>
-    internal Activity Add(string name, string plugin, object? program, object?[]? arguments)
+    /// <param name="plugin">The plugin that runs it.</param>
+    /// <param name="arguments">The program, if the plugin takes one, and the values. Null is one value.</param>
+    internal Activity Add(string name, string plugin, object?[]? arguments)
     {
         // A sequence is enumerated once, because that may add activities.
-        object?[] items = [.. StepValues.ItemsOf(program).Concat(StepValues.ItemsOf(arguments))];
+        object?[] items = [.. StepValues.ItemsOf(arguments)];
         if (items is [Input { Name: null } file, ..] && Campaign.Read(file) is not DataRef.Output)
         {
             items[0] = file.As(FileGroups.NameOf(file));
@@ -27,7 +26,7 @@ internal sealed class ProgramBinder(Campaign campaign)
         Input[] inputs = values.Inputs.All;
         PathPlaceholders replaced = new(inputs);
         string[] command = [.. words.Select((word, i) => ArgumentOf(items[i], word, i == 0, values, replaced))];
-        Activity activity = campaign.Plugin(name, plugin, command);
+        Activity activity = campaign.Add(new ActivityDraft(name, plugin) { Arguments = command });
         string? programPath = items is [Input, ..] ? words[0].Text : null;
         activity.Draft.Inputs.AddRange(inputs.Select(input => new InputDraft(input, input.Name == programPath)));
         return values.Complete(activity);
@@ -51,12 +50,13 @@ internal sealed class ProgramBinder(Campaign campaign)
         // A program without a folder would be looked up on PATH.
         string text = item is Input or StepFile && (isProgram || word.Text.StartsWith('-') || replaced.Has(word.Text))
             ? $"./{word.Text}" : word.Text;
-        if (word.Literal is not null || replaced.Has(text))
+        if (item is not StepFolder && (word.Literal is not null || replaced.Has(text)))
         {
             values.Refuse(
                 $"its argument '{Printable.Of(DataRef.Redact(text), 100)}' looks like a reference, and would not "
                     + "reach the program as text",
-                "write the step with Bash, which passes any value unchanged");
+                "write the step with Bash, which passes any value unchanged; for a folder of the step, pass "
+                    + "StepFile.AgentDir, WorkingDir or OutputDir");
             return "?";
         }
 

@@ -18,7 +18,7 @@ internal sealed class ProjectBinder(Campaign campaign)
 
     internal Activity Add(string name, string engine, string folder, object?[]? arguments)
     {
-        Activity activity = new ProgramBinder(campaign).Add(name, engine, Array.Empty<object>(), arguments)
+        Activity activity = new ProgramBinder(campaign).Add(name, engine, arguments)
             .With(EngineProjects.Option, "yes").WritesMatching("*", optional: true)
             .Env("PYTHONDONTWRITEBYTECODE", "1");
         ActivityDraft draft = activity.Draft;

@@ -19,7 +19,11 @@ internal sealed class ScriptBinder(Campaign campaign)
         ];
         ScriptText text = ScriptText.Of(code, words);
         Check(name, text, words, values);
-        Activity activity = campaign.Bash(name, text.Text).Reads(values.Inputs.All);
+        Activity activity = campaign.Add(new ActivityDraft(name, "shell")
+        {
+            Arguments = [Campaign.StrictMode + text.Text],
+            Options = { [Campaign.ShellOption] = "/bin/bash" },
+        }).Reads(values.Inputs.All);
         if (text.ListFile is { } lists)
         {
             activity.Reads(lists);

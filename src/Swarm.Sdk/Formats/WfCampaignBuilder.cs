@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swarm.Sdk.Authoring;
 
 namespace Swarm.Sdk.Formats;
 
@@ -54,7 +55,7 @@ internal sealed class WfCampaignBuilder(WfInstance instance, WfFormatOptions opt
     private Activity Add(Campaign campaign, WfTask task)
     {
         double seconds = Math.Clamp((task.RuntimeSeconds ?? 0) * options.TimeScale, 0, MaxSeconds);
-        Activity activity = campaign.Plugin(_activities[task.Id], "noop", KindOf(task))
+        Activity activity = campaign.Add(new ActivityDraft(_activities[task.Id], "noop") { Arguments = [KindOf(task)] })
             .With("sleep", seconds.ToString("0.######", CultureInfo.InvariantCulture))
             .Takes(TimeSpan.FromSeconds(seconds));
         if (NextflowProcess.Ran(instance) && NextflowProcess.StepOf(task) is { } step)

@@ -103,9 +103,10 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
     private IEnumerable<string> AddProgram(Campaign carrier, CarriedFile[] earlier)
     {
         Assembly entry = Assembly.GetEntryAssembly()!;
-        Activity program = carrier
-            .Plugin(ProgramActivity.Name, FunctionCalls.Plugin, FunctionCalls.Program, ProgramActivity.Flag)
-            .Lease(TimeSpan.Zero).Reads([.. ProgramFiles.Of(campaign, first)]);
+        Activity program = carrier.Add(new ActivityDraft(ProgramActivity.Name, FunctionCalls.Plugin)
+        {
+            Arguments = [FunctionCalls.Program, ProgramActivity.Flag],
+        }).Lease(TimeSpan.Zero).Reads([.. ProgramFiles.Of(campaign, first)]);
         _ = campaign.Detached.On is { } place ? program.On(place) : program;
         _ = campaign.Detached.Within is { } limit ? program.Within(limit) : program;
         new LocalZone().AddTo(program);

@@ -25,7 +25,6 @@ internal sealed class ResumingLog(FailoverConnection link, LogQuery query)
     private IAsyncEnumerator<LogChunk>? _chunks;
     private int _tailLines = query.TailLines;
     private int _agent;
-    private bool _knowsPosition = true;
     private int _failures;
     private long? _activeAt;
     private SwarmException? _transient;
@@ -85,7 +84,7 @@ internal sealed class ResumingLog(FailoverConnection link, LogQuery query)
             }
 
             await CloseAsync().ConfigureAwait(false);
-            if (_knowsPosition && IsOutage(failure) && await IsAwaitedAsync(cancellationToken).ConfigureAwait(false))
+            if (IsOutage(failure) && await IsAwaitedAsync(cancellationToken).ConfigureAwait(false))
             {
                 _transient = failure;
 
@@ -115,9 +114,6 @@ internal sealed class ResumingLog(FailoverConnection link, LogQuery query)
         {
             LogChunk chunk = _chunks.Current;
             int stream = chunk.IsError ? 1 : 0;
-
-            // An agent before 0.4.0 does not say where the final lines begin.
-            _knowsPosition &= chunk.HasOffset || query.TailLines == 0;
             _read[stream] = (chunk.HasOffset ? (long)chunk.Offset : _read[stream]) + chunk.Content.Length;
             int fresh = (int)Math.Clamp(_read[stream] - _returned[stream], 0, chunk.Content.Length);
             if (fresh > 0)

@@ -58,7 +58,7 @@ internal static class GrowthBenchmark
     {
         Campaign campaign = new("files");
         Activity make = campaign
-            .Bash("make", $"mkdir d; head -c {count * 1024} /dev/urandom | split -b 1024 -a 4 - d/f").Writes("d");
+            .Step("make").Bash($"mkdir d; head -c {count * 1024} /dev/urandom | split -b 1024 -a 4 - d/f").Writes("d");
         campaign.Noop("use").Reads(make.On("a0").Output).On("a1");
         return campaign;
     }

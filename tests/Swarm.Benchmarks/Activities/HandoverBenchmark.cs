@@ -59,10 +59,10 @@ internal static class HandoverBenchmark
     {
         Campaign campaign = new("handover");
         Activity write = campaign
-            .Bash("write", $"{{ date +%N; head -c {SizeBytes} /dev/zero; }} > big; date +%s.%N > at")
+            .Step("write").Bash($"{{ date +%N; head -c {SizeBytes} /dev/zero; }} > big; date +%s.%N > at")
             .Writes("big", "at").On("a0");
         Input big = write.Output["big"];
-        campaign.Bash("read", "date +%s.%N > at").Reads(isReadOnly ? big.ReadOnly() : big).Writes("at").On("a1");
+        campaign.Step("read").Bash("date +%s.%N > at").Reads(isReadOnly ? big.ReadOnly() : big).Writes("at").On("a1");
         CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);
         await BenchSwarm.RequireSuccessAsync(run, ct);
 

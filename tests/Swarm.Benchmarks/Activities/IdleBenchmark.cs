@@ -25,7 +25,7 @@ internal static class IdleBenchmark
         await MeasureAsync("after_load");
 
         figures.WriteLine($"with all cores taken, and {Backlog:N0} activities waiting");
-        Workload sleep = new("sleep", (campaign, name) => campaign.Run(name, "sleep", "600"));
+        Workload sleep = new("sleep", (campaign, name) => campaign.Step(name).Run("sleep", "600").InStep("work"));
         using CampaignRun run = await sleep.CampaignOf(Backlog).DispatchAsync(swarm.Client, ct);
         await MeasureAsync("backlog");
         await run.CancelAsync("", ct);

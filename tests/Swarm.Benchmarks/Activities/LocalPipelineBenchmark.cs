@@ -115,11 +115,11 @@ internal static class LocalPipelineBenchmark
         internal string AsCampaign(int round) => $$"""
             using Swarm.Sdk;
             Campaign campaign = new("pipeline");
-            Activity sum = campaign.Bash("sum", "{{Read}}").Writes("sum");
+            Activity sum = campaign.Step("sum").Bash("{{Read}}").Writes("sum");
             for (int i = 0; i < {{Writers}}; i++)
             {
                 string folder = "d{{round}}_" + i;
-                Activity writer = campaign.Bash("w-" + i, "d=" + folder + "; mkdir -p $d; {{Write}}").Writes(folder);
+                Activity writer = campaign.Step("w", i).Bash("d=" + folder + "; mkdir -p $d; {{Write}}").Writes(folder);
                 sum.Reads(writer.Output{{Mark}});
             }
 

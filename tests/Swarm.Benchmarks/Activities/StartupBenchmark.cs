@@ -9,8 +9,8 @@ internal static class StartupBenchmark
     private const string TwoSteps = """
         using Swarm.Sdk;
         Campaign campaign = new("two");
-        Activity first = campaign.Bash("first", "echo hello > a").Writes("a");
-        campaign.Bash("second", "cat a > b").Reads(first.Output).Writes("b");
+        Activity first = campaign.Step("first").Bash("echo hello > a").Writes("a");
+        campaign.Step("second").Bash("cat a > b").Reads(first.Output).Writes("b");
         return (await (await campaign.DispatchAsync()).Completion).Succeeded ? 0 : 1;
         """;
 

@@ -20,7 +20,7 @@ internal static class TimedCampaign
             {
                 string name =
                     args[0] == "{{Named}}" ? string.Concat($"{i}".Select(c => (char)(c - '0' + 'a'))) : $"a{i}";
-                _ = args[0] == "noop" ? campaign.Noop(name) : campaign.Run(name, "/bin/true");
+                _ = args[0] == "noop" ? campaign.Noop(name) : campaign.Step(name).Run("/bin/true").InStep("work");
             }
 
             long start = Stopwatch.GetTimestamp();

@@ -27,7 +27,7 @@ internal static class TriggerBenchmark
         string program = $"""
             using Swarm.Sdk;
             Campaign campaign = new("stamp");
-            campaign.Bash("stamp", "date +%s.%N > at; mv at {stamp}").Reads(Trigger.Files);
+            campaign.Step("stamp").Bash("date +%s.%N > at; mv at {stamp}").Reads(Trigger.Files);
             await campaign.DispatchAsync();
             """;
         await File.WriteAllTextAsync(file, program, ct);

@@ -9,7 +9,8 @@ internal sealed record Workload(string Name, Action<Campaign, string> Add)
 {
     internal static Workload Noop { get; } = new("noop", (campaign, name) => campaign.Noop(name));
 
-    internal static Workload True { get; } = new("true", (campaign, name) => campaign.Run(name, "/bin/true"));
+    internal static Workload True { get; } =
+        new("true", (campaign, name) => campaign.Step(name).Run("/bin/true").InStep("work"));
 
     internal Campaign CampaignOf(int count)
     {

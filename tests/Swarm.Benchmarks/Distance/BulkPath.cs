@@ -64,8 +64,8 @@ internal sealed record BulkPath(string Name, string From, string To, int Files =
     private async Task<string> RunCampaignAsync(DistantSwarm swarm, string fill, CancellationToken ct)
     {
         Campaign campaign = new("distance");
-        Activity make = campaign.Shell("make", fill, shell: "/bin/sh").Writes("d").On(PlaceOf(From));
-        Activity use = campaign.Run("use", "true").Reads(make.Output).On(PlaceOf(To));
+        Activity make = campaign.Step("make").Bash(fill).Writes("d").On(PlaceOf(From));
+        Activity use = campaign.Step("use").Run("true").Reads(make.Output).On(PlaceOf(To));
         if (From == "hub" || Name == "agents.striped")
         {
             use.After(campaign.Noop("hold").Reads(make.Output).On("hub"));

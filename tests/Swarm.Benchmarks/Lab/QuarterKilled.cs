@@ -28,7 +28,7 @@ internal static class QuarterKilled
         double idle = (swarm.CpuSeconds() - used) / Stopwatch.GetElapsedTime(idleSince).TotalSeconds;
         figures.Add("lab.kill.idle_cores", idle, "cores that all agents and the broker use without work");
 
-        Workload sleep = new("sleep", (campaign, name) => campaign.Run(name, "sleep", $"{Seconds}"));
+        Workload sleep = new("sleep", (campaign, name) => campaign.Step(name).Run("sleep", Seconds).InStep("work"));
         Task<double> run = swarm.RunAsync(sleep.CampaignOf(activities), ct);
         await Task.Delay(TimeSpan.FromSeconds(1.5 * Seconds), ct);
         int removedEarlier = ReadRemovals(swarm).Count;

@@ -45,8 +45,8 @@ internal static class InputSizeBenchmark
         {
             string command = tool.Generate(swarm.Folder, count, random);
             Campaign campaign = new(tool.Name);
-            Activity input = campaign.Bash("input", $"mv '{swarm.Folder}/input' .").Writes("input").Intermediate();
-            campaign.Bash(tool.Name, command).Reads(input.Output)
+            Activity input = campaign.Step("input").Bash($"mv '{swarm.Folder}/input' .").Writes("input").Intermediate();
+            campaign.Step(tool.Name).Bash(command).Reads(input.Output)
                 .Needs(memory: "2 GiB").Within(TimeSpan.FromMinutes(30)).AutoSize();
             await swarm.RunAsync(campaign, cancellationToken);
 

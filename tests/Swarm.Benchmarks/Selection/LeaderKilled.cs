@@ -146,7 +146,7 @@ internal static class LeaderKilled
         await Parallel.ForAsync(0, Campaigns, few, async (i, ct) =>
         {
             Campaign campaign = new("bench");
-            campaign.Run("a", "/bin/sh", "-c", $"sleep 0.3; echo $SWARM_CAMPAIGN >> '{executionLog}'");
+            campaign.Step("a").Run("/bin/sh", "-c", $"sleep 0.3; echo $SWARM_CAMPAIGN >> '{executionLog}'");
             runs[i] = await campaign.DispatchAsync(swarm.Client, ct);
         });
         return runs;

@@ -33,7 +33,7 @@ internal static class BatchBenchmark
         figures.Add("arrays.sbatch_array_s", array, "s, one array by hand");
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct, ("SLURM_CONF", cluster.Configuration));
         Campaign campaign = new("array");
-        campaign.Run("all", "sleep", "1").By("slurm").With("elements", $"{s_programs}");
+        campaign.Step("all").Run("sleep", "1").By("slurm").With("elements", $"{s_programs}");
         double activity = await swarm.RunAsync(campaign, ct);
         figures.Add("arrays.activity_s", activity, "s, one array activity");
         figures.Add("arrays.activity_against_array", activity / array, "times as long (aim: 1.05)");

@@ -70,7 +70,7 @@ internal static class DataBenchmark
         BenchSwarm swarm, string line, string output, CancellationToken ct)
     {
         Campaign campaign = new("data");
-        Activity make = campaign.Shell("make", line, shell: "/bin/sh").Writes(output).On("a0");
+        Activity make = campaign.Step("make").Bash(line).Writes(output).On("a0");
         campaign.Noop("use").Reads(make.Output).On("a1");
         CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);
         if (!(await run.Completion.WaitAsync(ct)).Succeeded)

@@ -40,7 +40,7 @@ internal static class FlowsBenchmark
         await Trials.CompareAsync(
             ("spawn_loop", () => SpawnAsync(Elements, ct)),
             ("map_programs", () => LegAsync(swarm, Elements, Programs, ct)), figures);
-        Trial noops = await LegAsync(swarm, Elements, campaign => campaign.Plugin("map", "map"), ct);
+        Trial noops = await LegAsync(swarm, Elements, campaign => campaign.Step("map").Plugin("map"), ct);
         figures.Add("map_noops.rate", noops.Rate, "elements/s, with the campaign around them (aim: 2,000)");
     }
 
@@ -55,7 +55,7 @@ internal static class FlowsBenchmark
             ("dask_activity", () => TasksAsync(swarm, ct)), figures);
     }
 
-    private static Activity Programs(Campaign campaign) => campaign.Map("map", "/bin/true");
+    private static Activity Programs(Campaign campaign) => campaign.Step("map").Run("/bin/true").By("map");
 
     private static async Task<Trial> LegAsync(
         BenchSwarm swarm, int count, Func<Campaign, Activity> map, CancellationToken ct)
@@ -92,7 +92,7 @@ internal static class FlowsBenchmark
         try
         {
             Campaign campaign = new("dask", file: script);
-            campaign.Workflow("tasks", "dask", Path.GetFileName(script), $"{Elements}").Needs(cores: 2);
+            campaign.Step("tasks").Python(Path.GetFileName(script), Elements).By("dask").Needs(cores: 2);
             double cpu = swarm.CpuSeconds();
             CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);
             await run.Completion.WaitAsync(ct);
@@ -163,7 +163,7 @@ internal static class FlowsBenchmark
         Activity? last = null;
         for (int i = 0; i < Singles; i++)
         {
-            Activity next = campaign.Run($"a{i}", "/bin/true");
+            Activity next = campaign.Step("a", i).Run("/bin/true");
             set(next);
             last = last is null ? next : next.After(last);
         }

@@ -56,13 +56,14 @@ internal static class StudyBenchmark
         static long FirstFile(int writer) => (long)writer * Files / Writers;
         (int first, int end) = (site * Writers / Campaigns, (site + 1) * Writers / Campaigns);
         Campaign campaign = new($"site-{site}");
-        Activity curve = campaign.Bash("curve", "awk '{ n += $1 } END { printf \"%d\", n }' d*/* > sum").Writes("sum");
+        Activity curve =
+            campaign.Step("curve").Bash("awk '{ n += $1 } END { printf \"%d\", n }' d*/* > sum").Writes("sum");
         for (int i = first; i < end; i++)
         {
             string kill = site % 20 == 0 && i == first ? "; [ $SWARM_ATTEMPT != 1 ] || kill -KILL $PPID" : "";
             string line =
                 $"mkdir d{i}; for n in {{{FirstFile(i)}..{FirstFile(i + 1) - 1}}}; do echo $n > d{i}/$n; done";
-            curve.Reads(campaign.Bash($"synth-{i}", line + kill).Writes($"d{i}").Intermediate().Output);
+            curve.Reads(campaign.Step("synth", i).Bash(line + kill).Writes($"d{i}").Intermediate().Output);
         }
 
         using CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);

@@ -14,7 +14,7 @@ internal static class WorkersBenchmark
     private const int Seconds = 5;
 
     private static readonly Workload s_sleep =
-        new("sleep", (campaign, name) => campaign.Run(name, "sleep", $"{Seconds}"));
+        new("sleep", (campaign, name) => campaign.Step(name).Run("sleep", Seconds).InStep("work"));
 
     internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport figures, CancellationToken ct)
     {

@@ -23,7 +23,7 @@ public sealed class DataRouteTests
 
     private const string Untidy = """
         var c = new Swarm.Sdk.Campaign("untidy");
-        c.Bash("work", "echo bobs-leftover > undeclared").On("store");
+        c.Step("work").Bash("echo bobs-leftover > undeclared").On("store");
         await c.DispatchAsync();
         """;
 

@@ -16,7 +16,7 @@ internal sealed class SharedFacility : IAsyncDisposable
     private const string Campaign = """
         using Swarm.Sdk;
         var c = new Campaign("job");
-        var work = c.Bash("work", args[0]).Stdout("out").On(args[1]);
+        var work = c.Step("work").Bash(args[0]).Stdout("out").On(args[1]);
         Input InputOf(string text) => text == "trigger" ? Trigger.File
             : text.StartsWith("earlier:") ? Campaign.OutputOf(text[8..], "work", "out") : new Input(text);
         work = args[2] == "" ? work.Repeatable() : work.Reads(InputOf(args[2]).As("in"));

@@ -185,7 +185,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
             "template.cs",
             """
             var campaign = new Swarm.Sdk.Campaign("list");
-            campaign.Bash("list", "ls input").Reads(Swarm.Sdk.Trigger.File);
+            campaign.Step("list").Bash("ls input").Reads(Swarm.Sdk.Trigger.File);
             await campaign.DispatchAsync();
             """);
         string[] commands =

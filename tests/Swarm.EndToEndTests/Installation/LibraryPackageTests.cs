@@ -93,7 +93,7 @@ public sealed class LibraryPackageTests(SourceBuild build, Packages packed) : IC
             Swarm.Model.ErrorCode shared = new Swarm.Plugins.PluginOutcome(Swarm.Model.ErrorCode.Canceled, "").Code;
 
             var campaign = new Swarm.Sdk.Campaign("outside");
-            campaign.Plugin("copy", "copy", $"{status.Agent} {shared}").On("tag:any-tag")
+            campaign.Step("copy").Plugin("copy", $"{status.Agent} {shared}").On("tag:any-tag")
                 .Reads("file://{{user.File("input.txt", "from ")}}").Writes("copy.txt");
             return (await (await campaign.DispatchAsync()).Completion).Succeeded ? 0 : 1;
             """);

@@ -33,8 +33,8 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
         string gate = $"{hosts.HomeOf("hpc")}/gate";
         await RunAsync("hpc", "mkfifo gate");
         await SubmitAsync("instrument", "--detach --id long", $"""
-            var held = campaign.Bash("held", "cat {gate} > word").Writes("word").On("hpc");
-            campaign.Bash("next", "grep open word").Reads(held.Output).On("repository");
+            var held = campaign.Step("held").Bash("cat {gate} > word").Writes("word").On("hpc");
+            campaign.Step("next").Bash("grep open word").Reads(held.Output).On("repository");
             """);
         await hosts.DestroyAsync("instrument");
         await RunAsync("hpc", "echo open > gate; swarm campaign watch long");
@@ -44,8 +44,8 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
             "until swarm status > said; grep -q 'pool replace' said && grep -q evict said; do sleep 1; done; cat said");
         await FollowAsync(3, onlyIfPrinted: true);
         await RunAsync("hpc", "until swarm status; do sleep 1; done");
-        await SubmitAsync("hpc", "", """campaign.Bash("owner", "true").On("spare");""");
-        await SubmitAsync("laptop", "", """campaign.Bash("colleague", "true").On("spare");""");
+        await SubmitAsync("hpc", "", """campaign.Step("owner").Bash("true").On("spare");""");
+        await SubmitAsync("laptop", "", """campaign.Step("colleague").Bash("true").On("spare");""");
         Assert.Contains("spare", await RunAsync("laptop", """
             coproc { exec swarm dashboard --no-browser; }
             trap "kill $COPROC_PID" EXIT
@@ -89,7 +89,7 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
         Assert.Equal(1, (await _hosts.RunAsync("hpc", "grep -rlF -f - .", key)).ExitCode);
         Assert.Equal(77, (await _hosts.RunAsync("hpc", "swarm invite other")).ExitCode);
         Assert.Equal(77, (await _hosts.RunAsync("laptop", "swarm invite other")).ExitCode);
-        await SubmitAsync("laptop", "", $"""campaign.Bash("look", "test ! -e {folder}").On("instrument");""");
+        await SubmitAsync("laptop", "", $"""campaign.Step("look").Bash("test ! -e {folder}").On("instrument");""");
     }
 
     private Task<string> SubmitAsync(string host, string flags, string activities) => RunAsync(

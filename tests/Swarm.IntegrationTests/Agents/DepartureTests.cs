@@ -18,8 +18,8 @@ public sealed class DepartureTests
             options => options with { Agreement = options.Agreement with { LossWait = TimeSpan.FromHours(1) } };
         LiveAgent beta = await swarm.AddAsync("beta");
         Campaign campaign = new("grown");
-        Activity list = campaign.Bash("list", "echo 1 > table").Writes("table");
-        campaign.ForEachLine("each", list.Output["table"], (body, _) => body.Bash("noop", "true"));
+        Activity list = campaign.Step("list").Bash("echo 1 > table").Writes("table");
+        campaign.ForEachLine("each", list.Output["table"], (body, _) => body.Step("noop").Bash("true"));
         using SwarmClient first = SwarmClient.Connect(beta.Options.Socket);
         using CampaignRun run = await campaign.DispatchAsync(first);
         await beta.WaitForEndAsync(CampaignId.Parse(run.Id));

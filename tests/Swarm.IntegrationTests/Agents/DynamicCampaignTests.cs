@@ -8,6 +8,7 @@ using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Tests;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
@@ -36,11 +37,11 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     public async Task A_campaign_that_has_grown_goes_on_from_a_snapshot_and_is_read_from_the_archive()
     {
         Campaign campaign = new("grown");
-        Activity list = campaign.Bash("list", "seq 2 > table").Writes("table");
+        Activity list = campaign.Step("list").Bash("seq 2 > table").Writes("table");
         Activity each = campaign.ForEachLine(
-            "each", list.Output["table"], (body, line) => body.Bash("echo", $"echo {line} > out").Writes("out"));
+            "each", list.Output["table"], (body, line) => body.Step("echo").Bash($"echo {line} > out").Writes("out"));
         Activity gate = campaign.Approval("gate").After(each);
-        campaign.ForEachLine("late", list.Output["table"], (body, _) => body.Bash("noop", "true")).After(gate);
+        campaign.ForEachLine("late", list.Output["table"], (body, _) => body.Step("noop").Bash("true")).After(gate);
         using CampaignRun run = await campaign.DispatchAsync(_client, _limit.Token);
         CampaignId id = CampaignId.Parse(run.Id);
         await Until.HoldsAsync(
@@ -68,35 +69,37 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     {
         await _swarm.AddAsync("beta");
         Campaign campaign = new("words");
-        Activity split = campaign.Bash("split", """
+        Activity split = campaign.Step("split").Bash("""
             mkdir parts; echo 1 > parts/a.txt; echo 2 > 'parts/b $(touch hacked); "c".txt'
             printf '\xef\xbb\xbfparts/a.txt\t$HOME\r\n\r\n' > table; echo 0 > n; echo no > redo
             """).Writes("parts", "table", "n", "redo").On("beta");
         Activity each = campaign.ForEachFile("each", split.Output["parts"], (body, file) =>
         {
-            Activity copy = body.Run("copy", "cp", $"{file}", "copy").Writes("copy");
-            return body.Bash("tag", $"echo {file.Name} $(cat {copy.Output}) > {file.Stem}.out")
+            Activity copy = body.Step("copy").Run("cp", file, "copy").Writes("copy");
+            return body.Step("tag").Bash($"echo {file.Name} $(cat {copy.Output}) > {file.Stem}.out")
                 .Writes($"{file.Stem}.out");
         });
         Activity lines = campaign.ForEachLine("lines", split.Output["table"], (body, line) =>
-            body.Bash("show", $"echo {line.Number} '{line[1]}' $(cat {split.Output[line[0]]}) > out").Writes("out"));
-        Activity never = campaign.If("never", split.Output["redo"], body => body.Bash("x", "exit 1").Writes("out"));
-        Activity either = campaign.If(
+            body.Step("show").Bash($"echo {line.Number} '{line[1]}' $(cat {split.Output[line[0]]}) > out")
+                .Writes("out"));
+        Activity never =
+            campaign.StoredIf("never", split.Output["redo"], body => body.Step("x").Bash("exit 1").Writes("out"));
+        Activity either = campaign.StoredIf(
             "either",
             split.Output["redo"],
-            body => body.Bash("x", "exit 1").Writes("out"),
-            body => body.Bash("y", "echo else > out").Writes("out"));
-        Activity loop = campaign.Repeat("loop", split, max: 9, (body, round) =>
+            body => body.Step("x").Bash("exit 1").Writes("out"),
+            body => body.Step("y").Bash("echo else > out").Writes("out"));
+        Activity loop = campaign.StoredRepeat("loop", split, max: 9, (body, round) =>
         {
             Activity inner = body.ForEachLine("inner", round.Previous["n"], (nested, line) =>
-                nested.Bash("add", $"echo $(({line} + {round.Number})) > sum").Writes("sum"));
-            return body.Bash("step", $"cat {inner.Output["1/sum"]} > n; [ $(cat n) -lt 6 ] || echo yes > stop")
+                nested.Step("add").Bash($"echo $(({line} + {round.Number})) > sum").Writes("sum"));
+            return body.Step("step").Bash($"cat {inner.Output["1/sum"]} > n; [ $(cat n) -lt 6 ] || echo yes > stop")
                 .Writes("n").MayWrite("stop").Output["stop"];
         });
-        Activity capped = campaign.Repeat("capped", split, max: 2, (body, round) =>
-            body.Bash("step", $"echo x$(cat {round.Previous["n"]}) > n; echo 0 > stop").Writes("n", "stop")
+        Activity capped = campaign.StoredRepeat("capped", split, max: 2, (body, round) =>
+            body.Step("step").Bash($"echo x$(cat {round.Previous["n"]}) > n; echo 0 > stop").Writes("n", "stop")
                 .Output["stop"]);
-        campaign.Bash("all", "cat each/*/* lines/1/out either/out loop/n capped/n > all; ls never >> all")
+        campaign.Step("all").Bash("cat each/*/* lines/1/out either/out loop/n capped/n > all; ls never >> all")
             .Reads([.. new[] { each, lines, never, either, loop, capped }.Select(one => one.Output.As(one.Name))])
             .Writes("all").On("alpha");
 
@@ -131,12 +134,11 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         Campaign Build(string items)
         {
             Campaign campaign = new("resumed");
-            Activity list = campaign.Bash("list", $"mkdir d; cd d; touch {items}").Writes("d");
-            Activity each = campaign.ForEachFile("each", list.Output, (body, file) => body.Bash(
-                "job",
+            Activity list = campaign.Step("list").Bash($"mkdir d; cd d; touch {items:raw}").Writes("d");
+            Activity each = campaign.ForEachFile("each", list.Output, (body, file) => body.Step("job").Bash(
                 $"echo doing {file.Name}; [ {file.Name} != slow ] || sleep 600; test -e {flag}; echo {file.Name} > out")
                 .Writes("out"));
-            campaign.Bash("all", "cat */out > all").Reads(each.Output).Writes("all");
+            campaign.Step("all").Bash("cat */out > all").Reads(each.Output).Writes("all");
             return campaign;
         }
 
@@ -182,7 +184,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         Assert.Equal(("given\n", "deep\n"), (Read(done, "sub/a/s"), Read(done, "sub/inner/c/d")));
 
         Campaign written = new("written");
-        written.Bash("w", "echo sdk > w").Writes("w");
+        written.Step("w").Bash("echo sdk > w").Writes("w");
         string fromSdk = await DispatchAsync(Planned(written.ToSubCampaign(), null));
         await EndAsync(fromSdk, ActivityState.Completed);
         Assert.Equal("sdk\n", Read(fromSdk, "sub/w/w"));
@@ -206,8 +208,9 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         await _swarm.AddAsync("picky");
 
         Campaign placed = new("placed");
-        placed.If(
-            "if", placed.Bash("say", "echo 1 > f").Writes("f").Output, body => body.Run("x", "true").On("strict"));
+        placed.StoredIf(
+            "if", placed.Step("say").Bash("echo 1 > f").Writes("f").Output, body =>
+                body.Step("x").Run("true").On("strict"));
         Assert.Contains(
             "strict: it refuses generated work",
             (await Assert.ThrowsAsync<SwarmException>(() => DispatchAsync(placed))).Message);
@@ -233,12 +236,12 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     {
         await _swarm.AddAsync("beta");
         Campaign first = new("first");
-        first.Bash("make", "mkdir d; echo 1 > d/x; : > d/empty; echo 2 > y").Writes("d", "y").On("beta");
+        first.Step("make").Bash("mkdir d; echo 1 > d/x; : > d/empty; echo 2 > y").Writes("d", "y").On("beta");
         string earlier = await DispatchAsync(first);
         await EndAsync(earlier, ActivityState.Completed);
 
         Campaign second = new("second");
-        second.Bash("use", "cat d/x d/empty z make/y > all").Writes("all").On("alpha").Reads(
+        second.Step("use").Bash("cat d/x d/empty z make/y > all").Writes("all").On("alpha").Reads(
             Campaign.OutputOf("first", "make", "d"),
             Campaign.OutputOf(earlier, "make", "x").As("z"),
             Campaign.OutputOf("first", "make"));
@@ -248,7 +251,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         Assert.Contains((await _client.ReadLineageAsync($"{id}/use", _limit.Token)).Runs, one => one.Name == "make");
 
         Campaign wrong = new("wrong");
-        wrong.Run("use", "true").Reads(Campaign.OutputOf("first", "make", "nothing"));
+        wrong.Step("use").Run("true").Reads(Campaign.OutputOf("first", "make", "nothing"));
         Assert.Contains(
             "'make' produced only", (await Assert.ThrowsAsync<SwarmException>(() => DispatchAsync(wrong))).Message);
     }
@@ -262,7 +265,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         campaign.Approval("later").After(gate);
         foreach (HookEvent on in Enum.GetValues<HookEvent>())
         {
-            campaign.Bash($"on-{on}", $"echo {on} $SWARM_HOOK_EVENT $SWARM_HOOK_CAMPAIGN >> {journal}").AsHook(on);
+            campaign.Step("on", on).Bash($"echo {on} $SWARM_HOOK_EVENT $SWARM_HOOK_CAMPAIGN >> {journal}").AsHook(on);
         }
 
         string id = await DispatchAsync(campaign);
@@ -291,9 +294,10 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     public async Task A_grown_campaign_goes_on_from_a_snapshot_and_is_read_from_the_archive()
     {
         Campaign campaign = new("saved");
-        Activity start = campaign.Bash("start", "echo x > n").Writes("n").On("alpha");
-        campaign.Repeat("loop", start, max: 2, (body, round) => body
-            .Bash("step", $"echo x$(cat {round.Previous["n"]}) > n; echo no > stop").Writes("n", "stop").On("alpha")
+        Activity start = campaign.Step("start").Bash("echo x > n").Writes("n").On("alpha");
+        campaign.StoredRepeat("loop", start, max: 2, (body, round) => body
+            .Step("step").Bash($"echo x$(cat {round.Previous["n"]}) > n; echo no > stop").Writes("n", "stop")
+            .On("alpha")
             .After(body.Approval("go")).Output["stop"]).On("alpha");
         string id = await DispatchAsync(campaign);
         await WhenAsync(id, one => one is { Activity: "loop.go.1", Code: ErrorCode.AwaitsApproval });
@@ -314,7 +318,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
         Assert.Contains(
             (await restarted.ReadTraceAsync(id, _limit.Token)).Activities, one => one.Name == "loop.step.2");
         Campaign later = new("later");
-        later.Bash("use", "cp n m").Reads(Campaign.OutputOf("saved", "loop", "n")).Writes("m").On("alpha");
+        later.Step("use").Bash("cp n m").Reads(Campaign.OutputOf("saved", "loop", "n")).Writes("m").On("alpha");
         string reader = await DispatchAsync(later);
         await EndAsync(reader, ActivityState.Completed);
         Assert.Equal("xxx\n", Read(reader, "use/m"));
@@ -324,13 +328,16 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     public async Task A_glob_lists_the_results_of_an_ordered_block_like_its_items()
     {
         Campaign campaign = new("ordered");
-        Activity list = campaign.Bash("list", "seq 10 > lines; mkdir parts; echo 2 > parts/p2; echo 10 > parts/p10")
+        Activity list =
+            campaign.Step("list").Bash("seq 10 > lines; mkdir parts; echo 2 > parts/p2; echo 10 > parts/p10")
             .Writes("lines", "parts");
         Activity lines = campaign.ForEachLine(
-            "lines", list.Output["lines"], (body, line) => body.Bash("one", $"echo {line}").Stdout("out")).InOrder();
+            "lines", list.Output["lines"], (body, line) => body.Step("one").Bash($"echo {line}").Stdout("out"))
+                .InOrder();
         Activity files = campaign.ForEachFile(
-            "files", list.Output["parts"], (body, file) => body.Bash("one", $"cat {file}").Stdout("out")).InOrder();
-        campaign.Bash("merge", "echo $(cat l/*/out f/*/out) f/* l/*2")
+            "files", list.Output["parts"], (body, file) => body.Step("one").Bash($"cat {file}").Stdout("out"))
+                .InOrder();
+        campaign.Step("merge").Bash("echo $(cat l/*/out f/*/out) f/* l/*2")
             .Reads(lines.Output.As("l"), files.Output.As("f")).Stdout("all");
 
         string id = await DispatchAsync(campaign);
@@ -343,7 +350,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime
     private static Campaign Planned(string file, ExpansionBounds? bounds)
     {
         Campaign campaign = new("planned");
-        Activity plan = campaign.Bash("plan", "echo given > in; echo $FILE | base64 -d > sub.json")
+        Activity plan = campaign.Step("plan").Bash("echo given > in; echo $FILE | base64 -d > sub.json")
             .Env("FILE", Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(file))).Writes("in", "sub.json");
         campaign.Expand("sub", plan.Output["sub.json"], bounds).On("alpha");
         return campaign;

@@ -33,10 +33,12 @@ public sealed class KeyedItemTests
     public async Task A_pattern_selects_files_by_name_or_by_path()
     {
         Campaign campaign = new("patterns");
-        Activity make = campaign.Bash("make", "mkdir -p d/sub; touch d/a.fq d/b.txt d/sub/c.fq d/sub/e.txt")
+        Activity make = campaign.Step("make").Bash("mkdir -p d/sub; touch d/a.fq d/b.txt d/sub/c.fq d/sub/e.txt")
             .Writes("d");
-        campaign.ForEachFile("name", make.Output["d"], "*.fq", (body, file) => body.Bash("say", $"echo {file.Name}"));
-        campaign.ForEachFile("path", make.Output["d"], "s*/*.txt", (body, file) => body.Bash("say", $"cat {file}"));
+        campaign.ForEachFile("name", make.Output["d"], "*.fq", (body, file) =>
+            body.Step("say").Bash($"echo {file.Name}"));
+        campaign.ForEachFile("path", make.Output["d"], "s*/*.txt", (body, file) =>
+            body.Step("say").Bash($"cat {file}"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 
         CampaignQueries ended = await RunAsync(swarm, campaign);
@@ -50,11 +52,11 @@ public sealed class KeyedItemTests
     private static Campaign Lines(string lines)
     {
         Campaign campaign = new Campaign("keyed").Resume();
-        Activity list = campaign.Bash("list", $"printf '%s\\n' {lines} > list").Writes("list");
+        Activity list = campaign.Step("list").Bash($"printf '%s\\n' {lines:raw} > list").Writes("list");
         campaign.ForEachLine(
             "each",
             list.Output["list"],
-            (body, line) => body.Bash("say", $"echo {line.Key} {line[1]} > said").Writes("said"),
+            (body, line) => body.Step("say").Bash($"echo {line.Key} {line[1]} > said").Writes("said"),
             separator: ',').KeyedBy(0);
         return campaign;
     }

@@ -224,9 +224,9 @@ public sealed class ProvenanceTests
         string token = "ghp_" + "hunter".PadRight(36, 'x');
         Campaign campaign = new Campaign("study", file: folder.Below("campaign.cs"))
             .Metadata("source", token).Metadata("DB_PASS", "hunter1");
-        Swarm.Sdk.Activity load = campaign.Bash("load", $"DB_PASS=hunter2 PASSES=3 echo {token} --keyframes 9")
+        Swarm.Sdk.Activity load = campaign.Step("load").Bash($"DB_PASS=hunter2 PASSES=3 echo {token} --keyframes 9")
             .Stdout("a").OutputMetadata("a", "note", token);
-        campaign.Bash("push", $"echo \"error: DB_PASS=hunter3 PASSES=3 {token} $MY_TOKEN\" >&2; exit 1")
+        campaign.Step("push").Bash($"echo \"error: DB_PASS=hunter3 PASSES=3 {token} $MY_TOKEN\" >&2; exit 1")
             .Reads(load.Output).Env("MY_TOKEN", "hunter-four").Metadata("login", "User=ann;Password=hunter5");
         await DispatchAsync(campaign, client);
         Lineage lineage = await client.ReadProvenanceAsync("last", s_none);
@@ -252,13 +252,13 @@ public sealed class ProvenanceTests
             .Metadata("run", run).Metadata("license", "CC0-1.0").Metadata("source", "https://example.org/?key=hunter1")
             .InputMetadata("ref é.fa", "build", "38");
         Swarm.Sdk.Activity align =
-            campaign.Bash("align <s1>", "cp ref*.fa 'a b.bam' # https://ann:hunter2@example.org/a?sig=hunter3")
+            campaign.Step("align <s1>").Bash("cp ref*.fa 'a b.bam' # https://ann:hunter2@example.org/a?sig=hunter3")
             .Reads("ref é.fa").Writes("a b.bam").Metadata("tissue", "\"liver\"").Metadata("run", run)
             .OutputMetadata("a b.bam", "format", "BAM");
-        campaign.Bash("count", "API_TOKEN=hunter4 wc -c *.bam").Reads(align.Output).Stdout("n")
+        campaign.Step("count").Bash("API_TOKEN=hunter4 wc -c *.bam").Reads(align.Output).Stdout("n")
             .Env("LICENCE", "hunter5");
-        Swarm.Sdk.Activity broken = campaign.Bash("broken", "false");
-        campaign.Bash("never", "true").After(broken).Reads("https://example.org/db.fa?sig=hunter6");
+        Swarm.Sdk.Activity broken = campaign.Step("broken").Bash("false");
+        campaign.Step("never").Bash("true").After(broken).Reads("https://example.org/db.fa?sig=hunter6");
         return campaign;
     }
 

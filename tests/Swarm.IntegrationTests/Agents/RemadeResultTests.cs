@@ -13,11 +13,11 @@ public sealed class RemadeResultTests
     public async Task A_gather_does_not_mix_two_versions_of_a_random_split()
     {
         Campaign campaign = new("shuffled");
-        Activity split = campaign.Bash("split", "mkdir d; seq 60 | shuf | split -l 10 - d/p; echo $$ > rest")
+        Activity split = campaign.Step("split").Bash("mkdir d; seq 60 | shuf | split -l 10 - d/p; echo $$ > rest")
             .Writes("d", "rest");
         Activity each = campaign.ForEachFile(
-            "each", split.Output["d"], (body, file) => body.Bash("copy", $"cat {file} > o").Writes("o"));
-        campaign.Bash("merge", "cat each/*/o > all").Reads(each.Output.As("each")).Writes("all");
+            "each", split.Output["d"], (body, file) => body.Step("copy").Bash($"cat {file} > o").Writes("o"));
+        campaign.Step("merge").Bash("cat each/*/o > all").Reads(each.Output.As("each")).Writes("all");
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 
         CampaignQueries ended = await RunAndRemakeSplitAsync(swarm["alpha"], campaign);
@@ -33,10 +33,10 @@ public sealed class RemadeResultTests
     public async Task A_list_that_now_has_other_lines_fails_its_block_and_names_the_remedy()
     {
         Campaign campaign = new("lines");
-        Activity split = campaign.Bash("split", "seq 3 > same; seq 60 | shuf | paste -s > lines; echo $$ > rest")
+        Activity split = campaign.Step("split").Bash("seq 3 > same; seq 60 | shuf | paste -s > lines; echo $$ > rest")
             .Writes("same", "lines", "rest");
-        campaign.ForEachLine("stays", split.Output["same"], (body, line) => body.Bash("say", $"echo {line}"));
-        campaign.ForEachLine("each", split.Output["lines"], (body, line) => body.Bash("say", $"echo {line}"));
+        campaign.ForEachLine("stays", split.Output["same"], (body, line) => body.Step("say").Bash($"echo {line}"));
+        campaign.ForEachLine("each", split.Output["lines"], (body, line) => body.Step("say").Bash($"echo {line}"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 
         CampaignQueries ended = await RunAndRemakeSplitAsync(swarm["alpha"], campaign);
@@ -51,12 +51,11 @@ public sealed class RemadeResultTests
     public async Task Many_files_that_are_only_written_in_another_order_make_no_reader_run_again()
     {
         Campaign campaign = new("many");
-        Activity split = campaign.Bash(
-                "split",
+        Activity split = campaign.Step("split").Bash(
                 "mkdir d; n=0; for i in $(seq 40 | shuf); do echo $i > d/$i; touch -d @$((n += 1)) d/$i; done; "
                 + "echo rest > rest")
             .Writes("d", "rest");
-        campaign.Bash("read", "cat 7 > o").Reads(split.Output["d/7"]).Writes("o");
+        campaign.Step("read").Bash("cat 7 > o").Reads(split.Output["d/7"]).Writes("o");
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 
         CampaignQueries ended = await RunAndRemakeSplitAsync(swarm["alpha"], campaign);

@@ -70,8 +70,8 @@ public sealed class ResultsTreeTests
         foreach (string line in (string[])["swarm first", "swarm second"])
         {
             Campaign campaign = new("clash", "fixed") { Launch = new() { CommandLine = line } };
-            campaign.Bash("a", "echo a > x.txt").WritesMatching("*.txt").SavesIn("all");
-            campaign.Bash("b", "echo b > x.txt").WritesMatching("*.txt").SavesIn("all");
+            campaign.Step("a").Bash("echo a > x.txt").WritesMatching("*.txt").SavesIn("all");
+            campaign.Step("b").Bash("echo b > x.txt").WritesMatching("*.txt").SavesIn("all");
             Assert.True((await (await campaign.DispatchAsync(client)).Completion).Succeeded);
         }
 
@@ -119,7 +119,7 @@ public sealed class ResultsTreeTests
         using TempFolder folder = new();
         string model = folder.Write("train/model", "1");
         Campaign campaign = new("warm");
-        campaign.Bash("train", "cat old old > model").Reads(new UserFile(model).As("old")).Writes("model");
+        campaign.Step("train").Bash("cat old old > model").Reads(new UserFile(model).As("old")).Writes("model");
         CampaignRun run = await campaign.DispatchAsync(client);
         await run.Completion;
         List<string> warnings = [];

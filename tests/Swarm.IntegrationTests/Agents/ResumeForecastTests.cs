@@ -51,8 +51,9 @@ public sealed class ResumeForecastTests
         foreach (string sample in (string[])["a", "b"])
         {
             await File.WriteAllTextAsync($"{folder}/{sample}.fq", "old");
-            Activity copy = campaign.Bash(sample, "cat *.fq > x").Reads($"file://{folder}/{sample}.fq").Writes("x");
-            campaign.Bash($"count-{sample}", "wc x").Reads(copy.Output);
+            Activity copy =
+                campaign.Step(sample).Bash("cat *.fq > x").Reads($"file://{folder}/{sample}.fq").Writes("x");
+            campaign.Step("count", sample).Bash("wc x").Reads(copy.Output);
         }
 
         using CampaignRun first = await campaign.DispatchAsync(client);
@@ -77,7 +78,7 @@ public sealed class ResumeForecastTests
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         using TempFolder folder = new();
         Campaign campaign = new Campaign("sent").Resume();
-        campaign.Bash("count", "wc a.fq").Reads(new UserFile(folder.Write("a.fq", "old")));
+        campaign.Step("count").Bash("wc a.fq").Reads(new UserFile(folder.Write("a.fq", "old")));
         using CampaignRun first = await campaign.DispatchAsync(client);
         await first.Completion;
         string path = folder.Write("a.fq", "newer");
@@ -91,7 +92,7 @@ public sealed class ResumeForecastTests
     public async Task A_forced_activity_is_not_taken_from_the_agent_s_cache()
     {
         Campaign campaign = new("forced");
-        campaign.Bash("stamp", "echo $SWARM_CAMPAIGN > x").Writes("x").Repeatable();
+        campaign.Step("stamp").Bash("echo $SWARM_CAMPAIGN > x").Writes("x").Repeatable();
         ActivitySpec stamp = (await campaign.FreezeAsync(CancellationToken.None)).Graph.Activities[0];
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 
@@ -107,13 +108,13 @@ public sealed class ResumeForecastTests
     private static Campaign Pipeline(string comment, string check)
     {
         Campaign campaign = new("forecast");
-        Activity kept = campaign.Bash("kept", "echo 1 > x").Writes("x");
-        Activity edited = campaign.Bash("edited", $"echo 2 > x {comment}").Writes("x");
-        Activity broken = campaign.Bash("broken", $"{check}; echo 3 > x").Writes("x");
-        campaign.Bash("reads-kept", "cat x").Reads(kept.Output);
-        campaign.Bash("reads-edited", "cat x").Reads(edited.Output);
-        campaign.Bash("follows-edited", "true").After(edited);
-        campaign.Bash("table", "cat */x").Reads([.. new[] { kept, broken }.Survivors()]);
+        Activity kept = campaign.Step("kept").Bash("echo 1 > x").Writes("x");
+        Activity edited = campaign.Step("edited").Bash($"echo 2 > x {comment:raw}").Writes("x");
+        Activity broken = campaign.Step("broken").Bash($"{check:raw}; echo 3 > x").Writes("x");
+        campaign.Step("reads-kept").Bash("cat x").Reads(kept.Output);
+        campaign.Step("reads-edited").Bash("cat x").Reads(edited.Output);
+        campaign.Step("follows-edited").Bash("true").After(edited);
+        campaign.Step("table").Bash("cat */x").Reads([.. new[] { kept, broken }.Survivors()]);
         return campaign;
     }
 }

@@ -17,9 +17,9 @@ public sealed class StepListingTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         Campaign campaign = new("steps");
-        campaign.Bash("liver", "true 'a b' --password hunter2\ntrue").InStep("align");
-        campaign.Bash("NA12878", "true").InStep("align");
-        campaign.Bash("report", "true");
+        campaign.Step("liver").Bash("true 'a b' --password hunter2\ntrue").InStep("align");
+        campaign.Step("NA12878").Bash("true").InStep("align");
+        campaign.Step("report").Bash("true");
         string id = (await campaign.DispatchAsync(client)).Id;
 
         CampaignDefinition definition = await client.ReadDefinitionAsync(id, CancellationToken.None);

@@ -18,7 +18,7 @@ public sealed class SuggestedResumeTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         Campaign campaign = new("failing") { Launch = new LaunchRequest { CommandLine = Line } };
-        campaign.Bash("fit", "false");
+        campaign.Step("fit").Bash("false");
         using CampaignRun run = await campaign.DispatchAsync(client);
         await run.Completion;
 

@@ -18,13 +18,15 @@ public sealed class SurvivorRunTests
     {
         Campaign campaign = new("survivors");
         const string FailsFirst = "[ $s != b ] || [ $SWARM_ATTEMPT != 1 ]; echo $s > row";
-        Activity[] checks = [.. "abc".Select(s => campaign.Bash($"check-{s}", $"s={s}; {FailsFirst}").Writes("row"))];
-        Activity list = campaign.Bash("list", "printf '%s\\n' a b c > list").Writes("list");
+        Activity[] checks =
+            [.. "abc".Select(s => campaign.Step("check", s).Bash($"s={s}; {FailsFirst:raw}").Writes("row"))];
+        Activity list = campaign.Step("list").Bash("printf '%s\\n' a b c > list").Writes("list");
         Activity each = campaign.ForEachLine(
-            "each", list.Output["list"], (body, line) => body.Bash("check", $"s={line}; {FailsFirst}").Writes("row"));
-        campaign.Bash("table", "echo check-*/row each/*/row missing $SWARM_MISSING_COUNT: $SWARM_MISSING > table")
+            "each", list.Output["list"], (body, line) =>
+                body.Step("check").Bash($"s={line}; {FailsFirst:raw}").Writes("row"));
+        campaign.Step("table").Bash("echo check-*/row each/*/row missing $SWARM_MISSING_COUNT: $SWARM_MISSING > table")
             .Reads([.. checks.Survivors(), each.InOrder().Survivors().Output.As("each")]).Writes("table");
-        campaign.Bash("tell", "true").AsHook(HookEvent.End);
+        campaign.Step("tell").Bash("true").AsHook(HookEvent.End);
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent agent = swarm["alpha"];
         using SwarmClient client = SwarmClient.Connect(agent.Options.Socket);
@@ -59,10 +61,10 @@ public sealed class SurvivorRunTests
     {
         Campaign campaign = new("arguments");
         Activity[] checks =
-            [.. "abc".Select(s => campaign.Bash($"check-{s}", $"[ {s} != b ]; echo {s} > row").Writes("row"))];
-        string rows = string.Join(' ', checks.Select(check => check.Output["row"]).Survivors());
-        campaign.Shell("cat", $"cat {rows}").Stdout("all");
-        campaign.Map("sort", $"sort -r -o sorted{{n}} {rows}").ForEach("n", [1]).Writes("sorted1");
+            [.. "abc".Select(s => campaign.Step("check", s).Bash($"[ {s} != b ]; echo {s} > row").Writes("row"))];
+        Input[] rows = [.. checks.Select(check => check.Output["row"]).Survivors()];
+        campaign.Step("cat").Run("cat", rows).Stdout("all");
+        campaign.Step("sort").Run("sort", "-r", "-o", "sorted{n}", rows).By("map").ForEach("n", [1]).Writes("sorted1");
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
 
@@ -80,8 +82,8 @@ public sealed class SurvivorRunTests
         await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, folder.Below("small.tar"));
         Campaign campaign = new("enclosed");
         Activity[] checks =
-            [.. "abc".Select(s => campaign.Bash($"check-{s}", $"[ {s} != b ]; echo {s} > row").Writes("row"))];
-        Activity Table(string name) => campaign.Shell(name, "sh -c 'cat */row; echo $SWARM_MISSING'")
+            [.. "abc".Select(s => campaign.Step("check", s).Bash($"[ {s} != b ]; echo {s} > row").Writes("row"))];
+        Activity Table(string name) => campaign.Step(name).Run("sh", "-c", "cat */row; echo $SWARM_MISSING")
             .Reads([.. checks.Survivors()]).Stdout("all");
         Table("sandboxed").With("sandbox", "yes");
         Table("contained").Container(new UserFile(folder.Below("small.tar")).ToString());

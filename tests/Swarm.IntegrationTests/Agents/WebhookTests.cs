@@ -75,7 +75,7 @@ public sealed class WebhookTests
 
         Campaign fired = new("fired");
         fired.Metadata("trigger", "reads").Metadata("trigger-file", "run/<s1>.fq");
-        fired.Bash("trim", "echo no adapter >&2; exit 3");
+        fired.Step("trim").Bash("echo no adapter >&2; exit 3");
         fired.Webhook("tell", $"{url}/tell").AsHook(HookEvent.Failure);
         using CampaignRun failed = await fired.DispatchAsync(client, limit.Token);
         await failed.Events(0, limit.Token).ToListAsync();

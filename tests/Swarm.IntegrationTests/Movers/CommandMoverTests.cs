@@ -46,7 +46,8 @@ public sealed class CommandMoverTests : TestWithPrograms
         await swarm.AddAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         Campaign campaign = new("copy");
-        campaign.Run("copy", "sh", "-c", "cat - \"$1\"/sub/x < \"$0\" > out", source.UrlOf("-a b"), source.UrlOf("dir"))
+        campaign.Step("copy")
+            .Run("sh", "-c", "cat - \"$1\"/sub/x < \"$0\" > out", source.UrlOf("-a b"), source.UrlOf("dir"))
             .Reads(source.UrlOf("-a b"), source.UrlOf("dir")).Writes(target.UrlOf("-c d/out"));
 
         SwarmException refused = await Assert.ThrowsAnyAsync<SwarmException>(() => campaign.DispatchAsync(client));

@@ -135,7 +135,7 @@ public sealed class ServerOutageTests : TestWithPrograms
 
     private async Task<Outage?> OutageOfAsync(Func<Task> call)
     {
-        KnownServers servers = new(new AgentFolders(_files.Path), () => true, TimeProvider.System);
+        KnownServers servers = new(new AgentFolders(_files.Path), TimeProvider.System);
         return (await Assert.ThrowsAsync<SwarmException>(() => servers.CallAsync("server", call))).Outage;
     }
 

@@ -14,7 +14,7 @@ public sealed class OutageTests
     {
         using TempFolder folder = new();
         string name = KnownServers.NameOf(new DataRef.Uri("sftp", "ann@archive:22/in/x"));
-        KnownServers Start() => new(new AgentFolders(folder.Path), () => true, TimeProvider.System);
+        KnownServers Start() => new(new AgentFolders(folder.Path), TimeProvider.System);
         async Task<Outage?> FailAsync(ErrorCode code) => (await Assert.ThrowsAsync<SwarmException>(
             () => Start().ContactAsync(name, () => throw new SwarmException(code, "no")))).Outage;
 

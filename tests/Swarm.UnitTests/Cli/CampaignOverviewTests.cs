@@ -66,6 +66,7 @@ public sealed class CampaignOverviewTests
         {
             Summary = new() { Id = "c1", State = V1.ActivityState.Failed, Activities = 61, Completed = 53, Failed = 8 },
             RootCause = $"'align-s53' failed: {Missing(53)}",
+            RootCauseActivity = "align-s53",
             Published =
                 { new V1.PublishedOutput { Agent = "hpc", Path = path,
                     File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
@@ -206,6 +207,7 @@ public sealed class CampaignOverviewTests
         State = message.Length == 0 ? V1.ActivityState.Completed : V1.ActivityState.Failed,
         Code = new V1.ErrorCode { Number = (int)(message.Length == 0 ? ErrorCode.None : ErrorCode.ExitCode) },
         Message = message,
+        Facts = Swarm.Protocol.FactsCodec.Encode(OlderTexts.OfMessage(ErrorCode.ExitCode, message)),
     };
 
     private static CampaignEvent Change(string activity, ActivityState state, RunFigures cost) =>

@@ -188,6 +188,7 @@ public sealed class CommandTests : IAsyncLifetime
     public async Task Show_prints_the_reason_of_each_failure()
     {
         _agent.Campaign.RootCause = "'a0' failed: boom m";
+        _agent.Campaign.RootCauseActivity = "a0";
         _agent.Campaign.Activities.Clear();
         _agent.Campaign.Activities.Add(Enumerable.Range(0, 12).Select(i => new ActivitySummary
         {

@@ -7,15 +7,15 @@ namespace Swarm.UnitTests.Cli;
 public sealed class CompilerHintTests
 {
     [Theory]
-    [InlineData("c.Bash(\"a\", $\"awk '{print ^$1}' {x}\");", "CS1056", "double them ({{print $1}})")]
-    [InlineData("c.Bash(\"a\", $\"echo ${^HOME}\");", "CS0103", "double them")]
-    [InlineData("c.Bash(\"a\", $\"\"\"\n  echo ${^HOME}\n  \"\"\");", "CS0103", "cannot be doubled")]
-    [InlineData("c.Bash(\"a\", $\"\"\"\n  awk '^{{print}}'\n  \"\"\");", "CS9006", "cannot be doubled")]
-    [InlineData("c.Bash(\"a\", ^$$\"echo\");", "CS9008", "only a raw string")]
-    [InlineData("c.Bash(\"a\", \"grep '^\\.' x\");", "CS1009", "backslash")]
-    [InlineData("c.Bash(\"a\", $$\"\"\"\n  echo {{^smaple}}\n  \"\"\");", "CS0103", null)]
+    [InlineData("s.Bash($\"awk '{print ^$1}' {x}\");", "CS1056", "double them ({{print $1}})")]
+    [InlineData("s.Bash($\"echo ${^HOME}\");", "CS0103", "double them")]
+    [InlineData("s.Bash($\"\"\"\n  echo ${^HOME}\n  \"\"\");", "CS0103", "cannot be doubled")]
+    [InlineData("s.Bash($\"\"\"\n  awk '^{{print}}'\n  \"\"\");", "CS9006", "cannot be doubled")]
+    [InlineData("s.Bash(^$$\"echo\");", "CS9008", "only a raw string")]
+    [InlineData("s.Bash(\"grep '^\\.' x\");", "CS1009", "backslash")]
+    [InlineData("s.Bash($$\"\"\"\n  echo {{^smaple}}\n  \"\"\");", "CS0103", null)]
     [InlineData("if (x) { ^smaple.Run(); }", "CS0103", null)]
-    [InlineData("c.Bash(\"a\", $\"echo {x}\").Reads(^smaple);", "CS0103", null)]
+    [InlineData("s.Bash($\"echo {x}\").Reads(^smaple);", "CS0103", null)]
     public void A_mistake_within_a_string_gets_a_hint(string source, string code, string? hint)
     {
         string[] before = source[..source.IndexOf('^', StringComparison.Ordinal)].Split('\n');

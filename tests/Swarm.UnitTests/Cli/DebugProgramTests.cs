@@ -60,18 +60,6 @@ public sealed class DebugProgramTests
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task An_older_agent_is_to_be_upgraded()
-    {
-        await using FakeControl agent = await FakeControl.StartAsync();
-        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
-
-        Assert.Equal(ExitCode.HostUnfit, await line.RunAsync("activity", "debug", "align"));
-
-        Assert.Contains("does not support 'swarm activity debug'", line.Error, StringComparison.Ordinal);
-        Assert.False(Directory.Exists("debug-align"));
-    }
-
     private static ActivitySpec Spec(string plugin, params string[] arguments) =>
         new() { Name = "fit", Plugin = plugin, Arguments = arguments };
 }

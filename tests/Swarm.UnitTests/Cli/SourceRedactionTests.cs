@@ -25,6 +25,7 @@ public sealed class SourceRedactionTests
     public void Every_method_of_a_campaign_that_makes_something_is_known() => Assert.Empty(
         typeof(global::Swarm.Sdk.Campaign).GetMethods()
             .Where(one => !one.IsSpecialName && one.ReturnType != one.DeclaringType && one.GetParameters().Length > 0)
+            .Where(one => !one.IsDefined(typeof(ObsoleteAttribute), inherit: false))
             .Select(one => one.Name).Except(CSharpRedactor.NamingMethods));
 
     [Theory]
@@ -37,8 +38,8 @@ public sealed class SourceRedactionTests
     [InlineData("""new Login { Password = "§", User = "ann" }; Open(token: "§", "x"); if (token == "§") Go("a");""")]
     [InlineData("""a.Env("DB_PASSWORD", "§").Env("LC_ALL", "C"); v["token"] = "§"; v["n"] = "1";""")]
     [InlineData("""c.Command("get", "curl", "--password", "§", "-v"); Run("get --token " + "§");""")]
-    [InlineData("""var token = c.Bash("get-token", "login > x").Secret("archive-token", "TOKEN");""")]
-    [InlineData("""c.Bash("a", "DB_PASS=§ run --token §"); // password: §""")]
+    [InlineData("""var token = c.Step("get-token").Bash("login > x").Secret("archive-token", "TOKEN");""")]
+    [InlineData("""c.Step("a").Bash("DB_PASS=§ run --token §"); // password: §""")]
     [InlineData("""s.Bash($"get --token {token} --password \"$PW\" > {Out("a")}; TOKEN={t ?? "§"} x --auth §");""")]
     [InlineData("s.Bash($$\"\"\"\n  awk '{print \"a\"}' {{Out(\"a\")}}\n  export API_KEY=§\n  \"\"\"); var c = '\"';")]
     [InlineData("""string Password { get; } = "§"; string User { get; } = "a"; string Token { get => "§"; }""")]

@@ -75,9 +75,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
         Assert.Equal("10", graph.Activities[0].Options["bytes"]);
         Assert.All(graph.Activities, activity => Assert.Equal(0, activity.Resources.MemoryBytes));
         Assert.DoesNotContain("not read", swarm.Error);
-
-        // This agent is from before steps.
-        Assert.All(graph.Activities, activity => Assert.Null(activity.Step));
+        Assert.Equal(["QC", "QC", "SUM"], graph.Activities.Select(activity => activity.Step));
     }
 
     [Theory]

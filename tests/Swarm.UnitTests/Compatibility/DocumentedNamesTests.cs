@@ -67,6 +67,7 @@ public sealed class DocumentedNamesTests
         .. from library in new[] { typeof(Campaign), typeof(ErrorCode), typeof(IActivityPlugin) }
            from type in library.Assembly.GetExportedTypes()
            from member in type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static)
+           where !member.IsDefined(typeof(ObsoleteAttribute))
            select $"sdk {type.Name.Split('`')[0]}.{member.Name}",
     ];
 

@@ -16,9 +16,9 @@ public sealed class DefinitionTests
     public async Task Each_step_has_its_different_environments_and_no_secrets()
     {
         Campaign campaign = new("c");
-        campaign.Bash("a", "true").InStep("align").Conda("samtools=1.19", "bwa").Secret("token");
-        campaign.Bash("b", "true").InStep("align").Conda("samtools=1.19", "bwa").Modules("gcc/13");
-        campaign.Bash("c", "true").Container("docker://example.org/tool:1");
+        campaign.Step("a").Bash("true").InStep("align").Conda("samtools=1.19", "bwa").Secret("token");
+        campaign.Step("b").Bash("true").InStep("align").Conda("samtools=1.19", "bwa").Modules("gcc/13");
+        campaign.Step("c").Bash("true").Container("docker://example.org/tool:1");
 
         CampaignGraph graph = (await campaign.FreezeAsync(CancellationToken.None)).Graph;
 

@@ -185,7 +185,7 @@ public sealed class EnvironmentTests
 
     private static ActivitySpec SpecOf(Action<Activity> configure)
     {
-        Activity activity = new Campaign("c").Run("it", "tool");
+        Activity activity = new Campaign("c").Step("it").Run("tool");
         configure(activity);
         return new ActivityFreezer(activity, []).Freeze();
     }

@@ -4,6 +4,7 @@ using Swarm.Agent.Wire;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk;
+using Swarm.Tests;
 using Xunit;
 
 namespace Swarm.UnitTests.Fuzzing;
@@ -112,14 +113,14 @@ public sealed class ExpanderProperties
         Campaign campaign = new("test", "test");
         Activity start = campaign.Noop("list").Writes("f");
         Output list = start.Output;
-        campaign.ForEachLine("lines", list, (body, line) => body.Bash("job", $"echo {line}")
+        campaign.ForEachLine("lines", list, (body, line) => body.Step("job").Bash($"echo {line}")
             .Reads(new Input($"hpc://data/{line[0]}", "x")).Reads($"https://data.test/f?q={line}").Writes("o"));
-        campaign.If("if", list, body => body.Noop("then").Writes("o"), body => body.Noop("else"));
-        campaign.Repeat("loop", start, 3, (body, round) =>
+        campaign.StoredIf("if", list, body => body.Noop("then").Writes("o"), body => body.Noop("else"));
+        campaign.StoredRepeat("loop", start, 3, (body, round) =>
         {
             Activity inner = body.ForEachFile("files", round.Previous, (nested, file) =>
-                nested.Run("cp", "cp", $"{file}", file.Name).Writes($"{file.Stem}.out"));
-            return body.Run("step", "true", round.Number).After(inner).Writes("stop").Output["stop"];
+                nested.Step("cp").Run("cp", file, file.Name).Writes($"{file.Stem}.out"));
+            return body.Step("step").Run("true", round.Number).After(inner).Writes("stop").Output["stop"];
         });
         campaign.Expand("sub", list, new ExpansionBounds { Placements = ["hpc"], Data = ["hpc://ref"] });
         return CampaignCodec.Encode((await campaign.FreezeAsync(CancellationToken.None)).Graph).ToArray();

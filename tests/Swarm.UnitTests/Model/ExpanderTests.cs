@@ -1,6 +1,7 @@
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk;
+using Swarm.Tests;
 using Xunit;
 
 namespace Swarm.UnitTests.Model;
@@ -71,7 +72,7 @@ public sealed class ExpanderTests
     public async Task An_item_cannot_lead_a_reference_elsewhere(string line, string problem)
     {
         CampaignGraph graph = await FreezeAsync((campaign, list) => campaign.ForEachLine(
-            "each", list, (body, item) => body.Run("job", "true").Reads(new Input($"hpc://data/{item[0]}", "x"))));
+            "each", list, (body, item) => body.Step("job").Run("true").Reads(new Input($"hpc://data/{item[0]}", "x"))));
 
         Assert.Contains(
             problem, Assert.Throws<SwarmException>(() => Expander.Grow(graph, 1, new ExpansionResult([line]))).Message);
@@ -82,7 +83,8 @@ public sealed class ExpanderTests
     {
         const string Line = "$(x)&y=1";
         CampaignGraph graph = await FreezeAsync((campaign, list) => campaign.ForEachLine(
-            "each", list, (body, item) => body.Bash("job", $"echo {item}").Reads($"https://data.test/f?q={item}")));
+            "each", list, (body, item) =>
+                body.Step("job").Bash($"echo {item}").Reads($"https://data.test/f?q={item}")));
 
         ActivitySpec job = Expander.Grow(graph, 1, new ExpansionResult([Line])).Activities[^1];
 
@@ -95,7 +97,7 @@ public sealed class ExpanderTests
     public async Task Files_with_one_stem_get_different_keys_and_too_many_bytes_are_refused()
     {
         CampaignGraph graph = await FreezeAsync((campaign, list) => campaign.ForEachFile(
-            "each", list, (body, file) => body.Run("job", "cat", $"{file}", new string('x', 100_000))));
+            "each", list, (body, file) => body.Step("job").Run("cat", file, new string('x', 100_000))));
 
         Assert.Collection(
             Expander.Grow(graph, 1, new ExpansionResult(["d/a.txt", "d/b.x", "d/b.y"])).Activities.Skip(3),
@@ -111,12 +113,12 @@ public sealed class ExpanderTests
     [Fact]
     public async Task A_grown_campaign_is_the_same_after_encoding_and_grows_in_the_same_way()
     {
-        CampaignGraph graph = await FreezeAsync((campaign, list) => campaign.Repeat(
+        CampaignGraph graph = await FreezeAsync((campaign, list) => campaign.StoredRepeat(
             "loop", campaign.Activities[0], 3, (body, round) =>
             {
                 Activity inner =
-                    body.ForEachFile("in", round.Previous, (nested, file) => nested.Run("cp", "cp", $"{file}"));
-                return body.Run("step", "true").After(inner).Writes("stop").Output["stop"];
+                    body.ForEachFile("in", round.Previous, (nested, file) => nested.Step("cp").Run("cp", file));
+                return body.Step("step").Run("true").After(inner).Writes("stop").Output["stop"];
             }));
         ExpansionResult one = new(["f"]);
         graph = Expander.Grow(graph, 1, one);
@@ -153,12 +155,12 @@ public sealed class ExpanderTests
         CampaignInvalidException invalid = await Assert.ThrowsAsync<CampaignInvalidException>(() => FreezeAsync(
             (campaign, list) =>
             {
-                campaign.ForEachLine("code", list, (body, line) => body.Run("a", "bash", "-c", $"echo {line}"));
-                campaign.ForEachLine("beside", list, (body, line) => body.Run("b", "true").Reads(line.Text));
-                campaign.If("outer", list, _ => campaign.Noop("outside"));
-                campaign.If("shadow", list, body => body.Noop("list"));
-                campaign.If("needs", list, body => body.Run("c", "true").Needs(cores: 0)).Retry(2);
-                campaign.Repeat(
+                campaign.ForEachLine("code", list, (body, line) => body.Step("a").Run("bash", "-c", $"echo {line}"));
+                campaign.ForEachLine("beside", list, (body, line) => body.Step("b").Run("true").Reads(line.Text));
+                campaign.StoredIf("outer", list, _ => campaign.Noop("outside"));
+                campaign.StoredIf("shadow", list, body => body.Noop("list"));
+                campaign.StoredIf("needs", list, body => body.Step("c").Run("true").Needs(cores: 0)).Retry(2);
+                campaign.StoredRepeat(
                     "loop", campaign.Activities[0], 0, (body, _) => body.Noop("d").Writes("a.txt").Output["b.txt"]);
                 campaign.Noop("late")
                     .After(campaign.Webhook("chat", "https://chat.test/?token=hidden").AsHook(HookEvent.End));

@@ -17,11 +17,12 @@ public sealed class PeerVersionTests
     }
 
     [Theory]
-    [InlineData(4, 5, 4, 0, null)]
-    [InlineData(4, 5, 5, 5, null)]
-    [InlineData(5, 5, 4, 6, null)]
-    [InlineData(5, 5, 4, 0, "update that one")]
-    [InlineData(4, 4, 5, 5, "update this one")]
+    [InlineData(24, 25, 24, 0, null)]
+    [InlineData(24, 25, 25, 25, null)]
+    [InlineData(25, 25, 24, 26, null)]
+    [InlineData(25, 25, 24, 0, "update that one")]
+    [InlineData(23, 25, 23, 23, "update that one")]
+    [InlineData(24, 24, 25, 25, "update this one")]
     public void Members_link_when_their_ranges_overlap(
         int active, int highest, int theirs, int theirHighest, string? remedy)
     {

@@ -24,10 +24,10 @@ public sealed class PluginValidationTests
     public async Task Map_elements_get_the_declared_values()
     {
         Campaign campaign = new("c");
-        campaign.Map("search", "x {index} --lr={learning-rate} {flag} {}")
+        campaign.Step("search").Run("x", "{index}", "--lr={learning-rate}", "{flag}", "{}").By("map")
             .ForEach("index", [7, 8]).ForEach("learning-rate", [0.1]).ForEach("flag", ["--fast", ""]);
-        campaign.Map("flags", "{index}{flag}").ForEach("flag", ["", "--fast", ""]);
-        campaign.Map("files", "{index}{file}").With("each", "file\na\nb\n");
+        campaign.Step("flags").Run("{index}{flag}").By("map").ForEach("flag", ["", "--fast", ""]);
+        campaign.Step("files").Run("{index}{file}").By("map").With("each", "file\na\nb\n");
         List<string> problems = [];
 
         string[][] words =

@@ -19,7 +19,7 @@ public sealed class AuthoringCheckTests
     [InlineData("#!/bin/bash\r\nif true; then\r\n  echo a | cat\r\nfi\r\n", 0)]
     public async Task A_bash_activity_fails_when_any_command_does(string script, int exitCode)
     {
-        _campaign.Bash("a", script);
+        _campaign.Step("a").Bash(script);
         FrozenCampaign frozen = await FreezeAsync();
         ActivitySpec spec = frozen.Graph.Activities[0];
 
@@ -56,9 +56,9 @@ public sealed class AuthoringCheckTests
     [Fact]
     public async Task There_is_one_warning_for_all_such_scripts_and_they_keep_their_meaning()
     {
-        _campaign.Shell("pipe", "a | b", shell: "/bin/bash");
-        _campaign.Run("argv", "sh", "-c", "a; b");
-        _campaign.Shell("python", "a; b", shell: "/usr/bin/python3");
+        _campaign.Step("pipe").Plugin("shell", "a | b").With("shell", "/bin/bash");
+        _campaign.Step("argv").Run("sh", "-c", "a; b");
+        _campaign.Step("python").Plugin("shell", "a; b").With("shell", "/usr/bin/python3");
 
         FrozenCampaign frozen = await FreezeAsync();
 
@@ -77,7 +77,7 @@ public sealed class AuthoringCheckTests
     public async Task Mpirun_in_a_job_of_one_task_with_several_cores_gets_a_warning(
         string plugin, string script, string option, string value, bool warns)
     {
-        _campaign.Bash("a", script).By(plugin).Needs(cores: 4).With(option, value);
+        _campaign.Step("a").Bash(script).By(plugin).Needs(cores: 4).With(option, value);
 
         FrozenCampaign frozen = await FreezeAsync();
 
@@ -96,8 +96,8 @@ public sealed class AuthoringCheckTests
     [InlineData("obs.ms", "TABLE", null)]
     public async Task A_misspelt_output_is_refused(string declared, string read, string? remedy)
     {
-        Swarm.Sdk.Activity producer = _campaign.Run("make", "true").Writes(declared);
-        _campaign.Run("use", "true").Reads(producer.Output[read]);
+        Swarm.Sdk.Activity producer = _campaign.Step("make").Run("true").Writes(declared);
+        _campaign.Step("use").Run("true").Reads(producer.Output[read]);
 
         Exception? refusal = await Record.ExceptionAsync(FreezeAsync);
 
@@ -121,7 +121,7 @@ public sealed class AuthoringCheckTests
     [Fact]
     public async Task Blank_lines_are_not_elements()
     {
-        _campaign.Map("m", "echo {a} {b}").ForEach("a b", ["1 2", "", " ", "3 4", ""]);
+        _campaign.Step("m").Run("echo", "{a}", "{b}").By("map").ForEach("a b", ["1 2", "", " ", "3 4", ""]);
 
         Assert.Equal("a\tb\n1\t2\n3\t4", (await FreezeAsync()).Graph.Activities[0].Options["each"]);
     }
@@ -130,16 +130,16 @@ public sealed class AuthoringCheckTests
     public async Task All_mistakes_in_grids_and_controls_are_reported_together()
     {
         _campaign.Priority = 5000;
-        _campaign.Map("empty", "echo {a}").ForEach("a", Array.Empty<int>()).ForEach("b", [1]);
-        _campaign.Map("short", "echo {a}").ForEach("a b", ["1 2", "3"]);
-        _campaign.Map("none", "echo").ForEach(0);
+        _campaign.Step("empty").Run("echo", "{a}").By("map").ForEach("a", Array.Empty<int>()).ForEach("b", [1]);
+        _campaign.Step("short").Run("echo", "{a}").By("map").ForEach("a b", ["1 2", "3"]);
+        _campaign.Step("none").Run("echo").By("map").ForEach(0);
         _campaign.Noop("limit").Limit("downloads", 0);
         _campaign.Noop("memory").Retry(1, memoryFactor: 2);
         _campaign.Noop("time").Retry(1, timeFactor: 0.5);
         _campaign.Noop("checkpoint").Checkpoint("../state");
         _campaign.Noop("pattern").FailsOn("(unclosed");
         _campaign.Noop("glob").WritesMatching("/tmp/*");
-        _campaign.Run("stream", "sort").Stdin("a://in.txt").Stdout("in.txt");
+        _campaign.Step("stream").Run("sort").Stdin("a://in.txt").Stdout("in.txt");
 
         CampaignInvalidException refusal = await Assert.ThrowsAsync<CampaignInvalidException>(FreezeAsync);
 
@@ -152,7 +152,7 @@ public sealed class AuthoringCheckTests
     public async Task Every_control_survives_encoding()
     {
         _campaign.Priority = -3;
-        _campaign.Run("a", "sort").Stdin("a://in.txt".ReadOnly()).Stdout("./out.txt").Stderr("out.txt")
+        _campaign.Step("a").Run("sort").Stdin("a://in.txt".ReadOnly()).Stdout("./out.txt").Stderr("out.txt")
             .MayWrite("hits").WritesMatching("part_*", optional: true).FailsOn("^ERROR")
             .Needs(memory: "1G").Within(TimeSpan.FromHours(1)).Priority(7).Limit("downloads", 5)
             .Retry(2, memoryFactor: 1.5, timeFactor: 2, backoff: TimeSpan.FromSeconds(3))

@@ -38,12 +38,12 @@ public sealed class FolderTests
     public async Task A_path_is_read_from_its_writer_and_remains_a_result(string written, string read, string expected)
     {
         Add("make").Writes(written);
-        _campaign.Run("use", "tool", $"--in={read}/y").Reads(read);
+        _campaign.Step("use").Run("tool", new StepFolder(read)["y"]).Reads(read);
 
         CampaignGraph graph = (await _campaign.FreezeAsync(default)).Graph;
 
         Assert.Equal(expected, InputsOf(graph.Activities[1]));
-        Assert.Equal($"--in=@workingdir/{RefPath.BaseName(read)}/y", graph.Activities[1].Arguments[1]);
+        Assert.Equal($"@workingdir/{RefPath.BaseName(read)}/y", graph.Activities[1].Arguments[1]);
         Assert.Empty(ResultLayout.Of(graph, 0, hasEnded: true).Read);
     }
 
@@ -98,7 +98,7 @@ public sealed class FolderTests
         Activity list = Add("list").Writes("list.txt", "@agentdir/shared");
         Add("make").After(list).Writes("@agentdir/ref", "@agentdir/shared");
         Activity each = _campaign.ForEachLine("each", list.Output["list.txt"], (body, _) =>
-            body.Run("part", "true").Reads("@agentdir/ref").LeavesIn("@agentdir/parts"));
+            body.Step("part").Run("true").Reads("@agentdir/ref").LeavesIn("@agentdir/parts"));
         Add("use").After(each).Reads("@agentdir/parts", "@agentdir/shared", "@agentdir/none");
 
         FrozenCampaign frozen = await _campaign.FreezeAsync(default);
@@ -113,7 +113,7 @@ public sealed class FolderTests
     private static string InputsOf(ActivitySpec spec) =>
         string.Join(' ', spec.Inputs.Select(input => $"{input.Ref.ToString()["activity://".Length..]}={input.Name}"));
 
-    private Activity Add(string name) => _campaign.Run(name, "true");
+    private Activity Add(string name) => _campaign.Step(name).Run("true");
 
     private async Task<ActivitySpec> LastAsync() => (await _campaign.FreezeAsync(default)).Graph.Activities[^1];
 }

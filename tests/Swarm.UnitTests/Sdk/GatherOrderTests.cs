@@ -17,10 +17,11 @@ public sealed class GatherOrderTests
     [InlineData("cat parts/1/* other/*", false, 100, false)]
     public async Task A_glob_over_the_results_of_lines(string script, bool isInOrder, int max, bool isWarned)
     {
-        Activity list = _campaign.Bash("list", "seq 12").Stdout("lines");
+        Activity list = _campaign.Step("list").Bash("seq 12").Stdout("lines");
         Activity parts = _campaign.ForEachLine(
-            "call", list.Output["lines"], (body, line) => body.Bash("one", $"echo {line}").Stdout("part"), max: max);
-        _campaign.Bash("merge", script).Reads((isInOrder ? parts.InOrder() : parts).Output.As("parts"));
+            "call", list.Output["lines"], (body, line) =>
+                body.Step("one").Bash($"echo {line}").Stdout("part"), max: max);
+        _campaign.Step("merge").Bash(script).Reads((isInOrder ? parts.InOrder() : parts).Output.As("parts"));
 
         IReadOnlyList<string> warnings = (await _campaign.FreezeAsync(default)).Warnings;
 
@@ -38,9 +39,10 @@ public sealed class GatherOrderTests
         Input[] parts =
         [
             .. Enumerable.Range(1, count)
-                .Select(i => _campaign.Bash($"make{i}", "date").Stdout(isPadded ? $"part{i:00}" : $"part{i}").Output),
+                .Select(i =>
+                    _campaign.Step($"make{i}").Bash("date").Stdout(isPadded ? $"part{i:00}" : $"part{i}").Output),
         ];
-        _campaign.Bash("merge", script).Reads(parts);
+        _campaign.Step("merge").Bash(script).Reads(parts);
 
         IReadOnlyList<string> warnings = (await _campaign.FreezeAsync(default)).Warnings;
 
@@ -51,7 +53,7 @@ public sealed class GatherOrderTests
     [Fact]
     public async Task Only_a_block_with_items_has_an_order()
     {
-        _campaign.Bash("plain", "true").InOrder();
+        _campaign.Step("plain").Bash("true").InOrder();
 
         CampaignInvalidException invalid =
             await Assert.ThrowsAsync<CampaignInvalidException>(() => _campaign.FreezeAsync(default));

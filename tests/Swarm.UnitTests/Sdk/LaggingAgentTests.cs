@@ -107,7 +107,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
             File.WriteAllBytes(Path.Combine(_ahead.Folder.FullName, "big.bin"), bytes);
             Swarm.Sdk.Campaign campaign =
                 new("c", id: "c1", file: Path.Combine(_ahead.Folder.FullName, "campaign.cs"));
-            campaign.Run("a", "true").Reads("big.bin");
+            campaign.Step("a").Run("true").Reads("big.bin");
             using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
             Assert.Single(_ahead.Submitted);
         }

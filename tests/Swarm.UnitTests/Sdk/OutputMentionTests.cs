@@ -8,6 +8,7 @@ using Activity = Swarm.Sdk.Activity;
 namespace Swarm.UnitTests.Sdk;
 
 /// <summary>Any legal file name survives interpolation of an output into a command line.</summary>
+[Obsolete("Calls what stored programs call")]
 public sealed class OutputMentionTests
 {
     private readonly Campaign _campaign = new("c");

@@ -32,7 +32,7 @@ public sealed class PythonImportTests : IDisposable
     public async Task The_imported_files_are_staged_beside_the_script(string source, string expected)
     {
         Write("main.py", source);
-        _campaign.Python("run", "scripts/main.py");
+        _campaign.Step("run").Python("scripts/main.py");
 
         ActivityInput[] added = [.. (await FreezeAsync()).Activities[0].Inputs.Skip(1)];
 
@@ -46,7 +46,7 @@ public sealed class PythonImportTests : IDisposable
     public async Task A_file_that_is_read_is_a_script_if_the_command_gives_it_to_Python(string line, string expected)
     {
         Write("main.py", "import a");
-        _campaign.Bash("run", line).Reads(new Input("scripts/main.py").As("s/main.py"));
+        _campaign.Step("run").Bash(line).Reads(new Input("scripts/main.py").As("s/main.py"));
 
         Assert.Equal(expected, string.Join(' ', (await FreezeAsync()).Activities[0].Inputs.Select(one => one.Name)));
     }
@@ -55,8 +55,8 @@ public sealed class PythonImportTests : IDisposable
     public async Task An_input_of_the_same_name_takes_precedence()
     {
         Write("main.py", "import a, b, pkg");
-        Activity make = _campaign.Run("make", "true").Writes("b.py");
-        _campaign.Python("run", "scripts/main.py")
+        Activity make = _campaign.Step("make").Run("true").Writes("b.py");
+        _campaign.Step("run").Python("scripts/main.py")
             .Reads(new Input("scripts/a.py").As("a.py"), make.Output, new Input("scripts/pkg").As("pkg"));
 
         Assert.Equal(

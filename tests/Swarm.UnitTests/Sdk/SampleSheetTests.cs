@@ -93,21 +93,22 @@ public sealed class SampleSheetTests : IDisposable
     {
         SampleSheet sheet = Read("id,a b,a_b,n,n\n1,2,3,4,5\n");
 
-        Campaign.Map("m", "echo {id}").ForEach(sheet);
+        Campaign.Step("m").Run("echo", "{id}").By("map").ForEach(sheet);
 
-        Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {a_b}").ForEach(sheet));
-        Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {n}").ForEach(sheet));
+        Assert.Throws<SwarmException>(() => Campaign.Step("m").Run("echo", "{a_b}").By("map").ForEach(sheet));
+        Assert.Throws<SwarmException>(() => Campaign.Step("m").Run("echo", "{n}").By("map").ForEach(sheet));
     }
 
     [Fact]
     public void A_map_that_names_a_title_is_refused_unless_a_column_has_that_name()
     {
-        Campaign.Map("m", "echo {sample}").ForEach(Read("sample,\n" + Clean));
+        Campaign.Step("m").Run("echo", "{sample}").By("map").ForEach(Read("sample,\n" + Clean));
         SampleSheet sheet = Read("sample,,\nliver,a.fq,x\nbrain,b.fq,y\n");
 
         Assert.Contains(
             "only the name 'sample' in line 1, so that line looks like a title",
-            Assert.Throws<SwarmException>(() => Campaign.Map("m", "echo {sample}").ForEach(sheet)).Message,
+            Assert.Throws<SwarmException>(() => Campaign.Step("m").Run("echo", "{sample}").By("map").ForEach(sheet))
+                .Message,
             StringComparison.Ordinal);
     }
 
@@ -217,7 +218,7 @@ public sealed class SampleSheetTests : IDisposable
     public async Task A_map_gets_one_element_for_each_row()
     {
         Campaign campaign = Campaign;
-        campaign.Map("m", "echo {Sample_ID} {site} {k}")
+        campaign.Step("m").Run("echo", "{Sample_ID}", "{site}", "{k}").By("map")
             .ForEach(Read("Sample ID,site,note\ns 1,,\"a\nb\"\ns2,Lima,\n")).ForEach("k", [7]);
 
         CampaignGraph graph = (await campaign.FreezeAsync(CancellationToken.None)).Graph;

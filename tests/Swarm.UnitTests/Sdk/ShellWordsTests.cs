@@ -46,7 +46,7 @@ public sealed class ShellWordsTests
     {
         FormatException refused = Assert.Throws<FormatException>(() => ShellWords.Split(line));
 
-        Assert.Contains("campaign.Bash(", refused.Message);
+        Assert.Contains("needs a shell: quote it", refused.Message);
     }
 
     [Theory]

@@ -50,7 +50,7 @@ public sealed class StorageSchemeTests
             new V1.AgentEntry { Agent = "gs", Aliases = { "dav" }, Plugins = { "tape://" }, Offered = new() });
         using SwarmClient client = agent.Connect();
         Campaign campaign = new("c");
-        campaign.Run("a", "cat", "root://h//a", "--in=tape://h/b", "gs://h/c", "url:gs://h//e")
+        campaign.Step("a").Run("cat", "root://h//a", "--in=tape://h/b", "gs://h/c", "url:gs://h//e")
             .Reads("root://h//a", "tape://h/b", "gs://h/c", "dav://h/d", "url:gs://h/e", "other://h/f")
             .Writes("davs://h/out");
         campaign.KeepAtSite("root://h//a");
@@ -74,7 +74,7 @@ public sealed class StorageSchemeTests
         agent.Refusal = ErrorCode.NotAllowed;
         using SwarmClient client = agent.Connect();
         Campaign campaign = new("c");
-        Activity step = campaign.Run("a", "true").Reads("gs://h/c");
+        Activity step = campaign.Step("a").Run("true").Reads("gs://h/c");
 
         SwarmException failure = await Assert.ThrowsAsync<SwarmException>(() => campaign.FreezeAsync(client, default));
 
@@ -90,7 +90,7 @@ public sealed class StorageSchemeTests
         agent.HasRoster = false;
         using SwarmClient client = agent.Connect();
         Campaign campaign = new("c");
-        campaign.Run("a", "true").Reads("gs://h/c");
+        campaign.Step("a").Run("true").Reads("gs://h/c");
 
         Assert.IsType<DataRef.At>((await campaign.FreezeAsync(client, default)).Graph.Activities[0].Inputs[0].Ref);
     }

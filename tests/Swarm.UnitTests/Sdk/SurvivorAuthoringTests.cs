@@ -10,13 +10,14 @@ public sealed class SurvivorAuthoringTests
     private readonly Campaign _campaign = new("survivors");
     private readonly Activity _one;
 
-    public SurvivorAuthoringTests() => _one = _campaign.Bash("one", "true").Writes("d/row.txt");
+    public SurvivorAuthoringTests() => _one = _campaign.Step("one").Bash("true").Writes("d/row.txt");
 
     [Fact]
     public async Task Survivors_are_staged_in_folders_of_their_names_also_if_they_are_only_mentioned()
     {
-        Activity two = _campaign.Bash("two", "true").Writes("row.txt");
-        _campaign.Bash("table", $"cat {_one.Output["row.txt"].IfCompleted()}").Reads([.. new[] { two }.Survivors()]);
+        Activity two = _campaign.Step("two").Bash("true").Writes("row.txt");
+        _campaign.Step("table").Bash("cat " + _one.Output["row.txt"].IfCompleted())
+            .Reads([.. new[] { two }.Survivors()]);
 
         ActivitySpec table = (await _campaign.FreezeAsync(CancellationToken.None)).Graph.Activities[^1];
 
@@ -36,7 +37,7 @@ public sealed class SurvivorAuthoringTests
     public async Task What_cannot_be_left_out_is_refused(string use, string problem)
     {
         Input row = _one.Output["row.txt"].IfCompleted();
-        Activity table = _campaign.Bash("table", "true");
+        Activity table = _campaign.Step("table").Bash("true");
         _ = use switch
         {
             "outside" => table.Reads(new Input("hpc://x").IfCompleted()),
@@ -44,7 +45,8 @@ public sealed class SurvivorAuthoringTests
             "both" => table.Reads(row, _one.Output.As("all")),
             "stdin" => table.Stdin(row),
             "image" => table.Reads(row).With(CommonOptions.Container, row.Reference),
-            _ => _campaign.ForEachLine("each", _one.Output["row.txt"], (body, _) => body.Bash("a", "true")).Survivors(),
+            _ => _campaign.ForEachLine("each", _one.Output["row.txt"], (body, _) => body.Step("a").Bash("true"))
+                .Survivors(),
         };
 
         CampaignInvalidException refusal =

@@ -26,7 +26,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     {
         await File.WriteAllTextAsync(Path.Combine(_agent.Folder.FullName, "a.txt"), "hello");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
-        campaign.Run("a", "cat", "a.txt").Reads("a.txt");
+        campaign.Step("a").Run("cat", "a.txt").Reads("a.txt");
         using SwarmClient client = _agent.Connect();
 
         CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
@@ -42,7 +42,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     {
         _agent.Warnings.Add("'big.bin' lies on fake only");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
-        campaign.Run("a", "true");
+        campaign.Step("a").Run("true");
         using SwarmClient client = _agent.Connect();
 
         using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
@@ -70,7 +70,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
         (_agent.MaxPutBytes, _agent.Refusal, _agent.RefusalText) = (0, ErrorCode.BrokerUnavailable, "no log");
         await File.WriteAllTextAsync(Path.Combine(_agent.Folder.FullName, "in.txt"), "hello");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
-        campaign.Run("a", "true").Reads("in.txt");
+        campaign.Step("a").Run("true").Reads("in.txt");
         using SwarmClient client = _agent.Connect();
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client));
@@ -85,7 +85,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
         string filler = new('x', 100_000);
         for (int i = 0; i < 40; i++)
         {
-            campaign.Run($"a{i}", "echo", filler);
+            campaign.Step($"a{i}").Run("echo", filler);
         }
 
         using SwarmClient client = _agent.Connect();
@@ -136,7 +136,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     {
         await File.WriteAllTextAsync(Path.Combine(_agent.Folder.FullName, "a.txt"), "hello");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
-        campaign.Run("a", "cat", "a.txt").Reads("a.txt");
+        campaign.Step("a").Run("cat", "a.txt").Reads("a.txt");
         _agent.Logs.Add(new LogChunk { Content = Google.Protobuf.ByteString.CopyFromUtf8("said") });
         using SwarmClient dispatching = ConnectBehindDead();
         using SwarmClient putting = ConnectBehindDead();

@@ -190,12 +190,12 @@ public sealed class TriggerRuleTests
     public async Task A_mention_in_a_command_becomes_the_staged_name()
     {
         Campaign campaign = new("template");
-        campaign.Shell("one", $"wc {Trigger.File}").Reads(Trigger.File.As("frame.tif"));
-        campaign.Shell("all", $"ls {Trigger.Files}");
+        campaign.Step("one").Run("wc", Trigger.File.As("frame.tif"));
+        campaign.Step("all").Run("ls", Trigger.Files);
 
         CampaignGraph graph = (await campaign.FreezeAsync(CancellationToken.None)).Graph;
 
-        Assert.Equal(["wc", "frame.tif", "ls", "incoming"], graph.Activities.SelectMany(one => one.Arguments));
+        Assert.Equal(["wc", "frame.tif", "ls", "in/incoming"], graph.Activities.SelectMany(one => one.Arguments));
         Assert.Equal([TriggerInputs.One, TriggerInputs.All], TriggerInputs.In(graph).Select(input => input.Ref));
     }
 
@@ -203,8 +203,8 @@ public sealed class TriggerRuleTests
     public async Task The_body_of_a_dynamic_campaign_can_read_the_new_file()
     {
         Campaign campaign = new("template");
-        Activity split = campaign.Shell("split", "split").Writes("parts");
-        campaign.ForEachFile("each", split.Output["parts"], (body, _) => body.Shell("use", $"use {Trigger.File}"));
+        Activity split = campaign.Step("split").Run("split").Writes("parts");
+        campaign.ForEachFile("each", split.Output["parts"], (body, _) => body.Step("use").Run("use", Trigger.File));
         CampaignGraph template = (await campaign.FreezeAsync(CancellationToken.None)).Graph;
         TriggerFiring firing = new(TriggerSamples.Define(TriggerSamples.Folder), 0, 1, 0) { Files = [s_file] };
 

@@ -15,7 +15,7 @@ namespace Swarm.Agent.Control.Administration;
 
 /// <summary>Answers <c>swarm worker</c>, and describes the workers for <c>swarm status</c>.</summary>
 internal sealed class WorkerRequestHandler(
-    AgentOptions options, WorkerGrants grants, WorkerPool pool, WorkerGroups groups, ICoreReader reader)
+    AgentOptions options, WorkerGrants grants, WorkerPool pool, WorkerGroups groups)
 {
     private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(3650);
 

@@ -1,5 +1,6 @@
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using V1 = Swarm.Protocol.V1;

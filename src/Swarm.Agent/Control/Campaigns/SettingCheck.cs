@@ -82,7 +82,6 @@ internal sealed class SettingCheck(PluginCatalog own)
             yield return (".Repeatable()", "a hook runs for each event; remove it");
         }
 
-        // Release 0.2.0 ran these with any option.
         if (spec.Plugin is "transfer" or "webhook"
             && CommonOptions.Without(spec).Options.Keys.FirstOrDefault() is { } option)
         {

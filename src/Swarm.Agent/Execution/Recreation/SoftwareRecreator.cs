@@ -23,7 +23,7 @@ internal sealed class SoftwareRecreator(
 {
     private static readonly TimeSpan s_probeLimit = TimeSpan.FromMinutes(5);
 
-    private readonly KnownServers _servers = new(folders, () => false, runner.Time);
+    private readonly KnownServers _servers = new(folders, runner.Time);
     private readonly List<string> _warnings = [];
     private bool _isComplete = true;
 

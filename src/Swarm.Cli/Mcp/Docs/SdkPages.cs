@@ -36,20 +36,18 @@ internal static class SdkPages
     [
         $"# {type.Namespace}.{Signatures.NameOf(type)}", .. comments.Of(type), "",
         .. type.GetMembers(Declared).Where(IsWritten).OrderBy(member => member.Name, StringComparer.Ordinal)
-            .SelectMany(member => comments.Of(member).Prepend($"## {Signatures.Of(member)}")
-                .Concat(member.GetCustomAttributes<ObsoleteAttribute>().Select(old => $"Obsolete: {old.Message}"))
-                .Append("")),
+            .SelectMany(member => comments.Of(member).Prepend($"## {Signatures.Of(member)}").Append("")),
     ];
 
     // Leaves out accessors, and what the compiler adds to records and enums.
     private static bool IsWritten(MemberInfo member) => member switch
     {
         _ when member.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) => false,
+
+        // The compiler also gives this mark to the constructor of a type with required members.
+        _ when member.IsDefined(typeof(ObsoleteAttribute), inherit: false) => false,
         MethodInfo method => !method.IsSpecialName || method.Name.StartsWith("op_", StringComparison.Ordinal),
         FieldInfo field => !field.IsSpecialName,
-
-        // The compiler marks the constructor of a type with required members as obsolete.
-        ConstructorInfo => !member.IsDefined(typeof(CompilerFeatureRequiredAttribute), inherit: false),
-        _ => member is PropertyInfo,
+        _ => member is PropertyInfo or ConstructorInfo,
     };
 }

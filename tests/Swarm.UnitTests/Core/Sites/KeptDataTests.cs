@@ -2,6 +2,7 @@ using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
+using Swarm.Tests;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Sites;
@@ -19,15 +20,15 @@ public sealed class KeptDataTests
     [InlineData("path", "'scope://raw' is kept")]
     public async Task A_mark_reaches_the_activities_of_nested_bodies(string marked, string? reason)
     {
-        Activity list = _campaign.Bash("list", "echo ann").Stdout("lines");
+        Activity list = _campaign.Step("list").Bash("echo ann").Stdout("lines");
         Activity outer = _campaign.ForEachLine("outer", list.Output["lines"], (body, line) =>
         {
             body.KeepAtSite(marked == "path" ? [$"scope://raw/{line}"] : []);
-            Activity check = body.Bash("check", "echo yes").Stdout("ok");
-            return body.If(
+            Activity check = body.Step("check").Bash("echo yes").Stdout("ok");
+            return body.StoredIf(
                 "if",
                 check.Output["ok"],
-                inner => inner.Bash("use", $"echo {line}").Reads($"scope://raw/{line}").Stdout("out"));
+                inner => inner.Step("use").Bash($"echo {line}").Reads($"scope://raw/{line}").Stdout("out"));
         });
         _campaign.KeepAtSite(marked switch { "lines" => [list.Output], "output" => [outer.Output], _ => [] });
         if (marked == "block")
@@ -45,10 +46,10 @@ public sealed class KeptDataTests
     [Fact]
     public async Task The_same_bytes_are_kept_under_another_name_but_not_what_a_step_releases()
     {
-        Activity byPath = _campaign.Bash("by-path", "date > a").Writes("scope://raw/a");
-        Activity byName = _campaign.Bash("by-name", "date > b").Writes("scope://other/b");
+        Activity byPath = _campaign.Step("by-path").Bash("date > a").Writes("scope://raw/a");
+        Activity byName = _campaign.Step("by-name").Bash("date > b").Writes("scope://other/b");
         Activity copy = _campaign.Transfer("copy", "scope://raw/c", "scope://copies/c");
-        Activity sum = _campaign.Bash("sum", "wc c").Reads("scope://raw/c").Stdout("sum").ReleaseFromSite();
+        Activity sum = _campaign.Step("sum").Bash("wc c").Reads("scope://raw/c").Stdout("sum").ReleaseFromSite();
         _campaign.KeepAtSite("scope://raw", byName.Output);
         _campaign.Noop("a").Reads(byPath.Output);
         _campaign.Noop("b").Reads("scope://other").After(byName);
@@ -123,7 +124,7 @@ public sealed class KeptDataTests
         _campaign.Transfer("again", "scope://copies/c", "store://again/c").After(copy);
         _campaign.Transfer("upload", copy.Output, "s3://bucket/out");
         _campaign.Transfer("other", "scope://public", "scope://copies/d");
-        _campaign.Bash("sum", "wc c > sums").Reads("scope://raw/c").Writes("scope://sums").ReleaseFromSite();
+        _campaign.Step("sum").Bash("wc c > sums").Reads("scope://raw/c").Writes("scope://sums").ReleaseFromSite();
         CampaignGraph graph = (await _campaign.KeepAtSite("scope://raw").FreezeAsync(default)).Graph;
         ActivitySpec reader = new()
         {
@@ -143,7 +144,8 @@ public sealed class KeptDataTests
     [InlineData("reader", false)]
     public async Task An_output_may_leave_only_with_a_reader_that_is_free_to(string marked, bool mayLeave)
     {
-        Activity link = _campaign.Bash("link", "ln -s x out").Reads("scope://raw/x").Writes("out").ReleaseFromSite();
+        Activity link =
+            _campaign.Step("link").Bash("ln -s x out").Reads("scope://raw/x").Writes("out").ReleaseFromSite();
         Activity copy = _campaign.Transfer("copy", link.Output, "scope://copies").StayAtSite();
         Activity reader = _campaign.Noop("read").Reads("scope://copies/out").After(copy);
         _campaign.Noop("unrelated").Reads("scope://public");

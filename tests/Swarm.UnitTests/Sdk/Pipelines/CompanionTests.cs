@@ -36,7 +36,7 @@ public sealed class CompanionTests : IDisposable
         UserFile[] files = Files("a/g.fa b/g.fa a/g.fa.fai b/g.fa.fai b/g.dict");
         (UserFile a, UserFile b) = (files[0].WithCompanions(".fai"), files[1].WithCompanions(".fai", "^.dict"));
         campaign.Step("both").Bash($"t {files[0]} {b} {a}");
-        campaign.Bash("renamed", "t").Reads(b.As("ref/h.fasta"));
+        campaign.Step("renamed").Bash("t").Reads(b.As("ref/h.fasta"));
         campaign.Step("remote").Bash($"t {new UserFile("hpc://c/g.fa").WithCompanions(".fai")}");
 
         Assert.Equal(

@@ -219,7 +219,8 @@ public sealed class StepScriptTests : IDisposable
         string[] none = [];
         Activity make = campaign.Step("make").Bash($"touch {Out("x  y")}");
         campaign.Step("s").Bash($"printf '%s|' \\{typed} \"\\{typed}\" \\{none}{"a  b"} \"\\{none}{"a  b"}\"");
-        campaign.Bash("t", $"SWARM_WORKINGDIR=/w; printf '%s|' \\{make.Output["x  y"]} \"\\{make.Output["x  y"]}\"");
+        string built = $"SWARM_WORKINGDIR=/w; printf '%s|' \\{make.Output["x  y"]} \"\\{make.Output["x  y"]}\"";
+        campaign.Step("t").Bash(built);
 
         CampaignGraph graph = await GraphOf(campaign);
 
@@ -248,7 +249,7 @@ public sealed class StepScriptTests : IDisposable
         foreach (string sample in (string[])["liver", "NA12878", "a/b"])
         {
             campaign.Step("align", sample).Bash($"tool {sample}");
-            campaign.Bash($"{sample.Length}-merge", "true").InStep("merge");
+            campaign.Step($"{sample.Length}-merge").Bash("true").InStep("merge");
         }
 
         Assert.Equal(["align", "merge"], ActivityKinds.Of(await GraphOf(campaign)).All.Select(kind => kind.Name));
@@ -262,7 +263,7 @@ public sealed class StepScriptTests : IDisposable
         campaign.Step("which").Bash($"cat {two} -R {(string?)null}");
         campaign.Step("again").Bash($"t {Result("r/a")} {Result("../x")}");
         campaign.Step("gone").Bash($"cat {new UserFile(_folder.PathOf("none.fq"))}");
-        campaign.Bash("plain", $"t > {Out("x")}");
+        campaign.Step("plain").Bash("t > " + Out("x"));
         campaign.Step("joined").Bash("cat " + new UserFile(_folder.Write("there")));
         campaign.Step("temporary").Bash($"t {Result("t")}").Intermediate();
 
@@ -289,11 +290,11 @@ public sealed class StepScriptTests : IDisposable
         Campaign campaign = _folder.Start();
         Activity[] makers =
         [
-            campaign.Bash("a", "true").Saves("S1/qc/a.txt").Saves("b.txt", "qc/"),
-            campaign.Bash("b", "true").Writes("d").Saves("d/x.txt", "x.tsv").SavesIn("./rest/"),
+            campaign.Step("a").Bash("true").Saves("S1/qc/a.txt").Saves("b.txt", "qc/"),
+            campaign.Step("b").Bash("true").Writes("d").Saves("d/x.txt", "x.tsv").SavesIn("./rest/"),
         ];
-        campaign.Bash("c", "true").Reads(makers.Select(one => one.Output)).Reads([]);
-        campaign.Bash("d", "true").Reads(makers.Where(_ => true));
+        campaign.Step("c").Bash("true").Reads(makers.Select(one => one.Output)).Reads([]);
+        campaign.Step("d").Bash("true").Reads(makers.Where(_ => true));
 
         CampaignGraph graph = await GraphOf(campaign);
 

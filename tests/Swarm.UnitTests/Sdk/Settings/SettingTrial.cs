@@ -73,7 +73,7 @@ internal sealed class SettingTrial
 
     /// <summary>Adds the activity of a name, with the output <c>out</c>.</summary>
     internal Func<Campaign, string, Activity> Create { get; init; } =
-        (scope, name) => scope.Run(name, "tool").Writes("out");
+        (scope, name) => scope.Step(name).Run("tool").Writes("out");
 
     /// <summary>The campaign as the log has it, and the warnings of its dispatch.</summary>
     /// <param name="setting">Null for an activity without any.</param>
@@ -123,8 +123,8 @@ internal sealed class SettingTrial
     private Campaign Build(Place place, Setting? setting)
     {
         Campaign campaign = new("c");
-        Activity source = campaign.Run("source", "tool").Writes("list", "image");
-        Activity other = campaign.Run("other", "tool").Writes("x", "y");
+        Activity source = campaign.Step("source").Run("tool").Writes("list", "image");
+        Activity other = campaign.Step("other").Run("tool").Writes("x", "y");
 
         // The scheduler keeps a brief activity at home anyway.
         Activity Program(Campaign scope) => Create(scope, Subject).Takes(TimeSpan.FromHours(1));
@@ -145,7 +145,7 @@ internal sealed class SettingTrial
         Configure(place switch
         {
             Place.Block => campaign.ForEachLine(
-                Subject, source.Output["list"], (body, _) => body.Run("inner", "tool").Writes("out")),
+                Subject, source.Output["list"], (body, _) => body.Step("inner").Run("tool").Writes("out")),
             Place.Map => Program(campaign).By("map"),
             Place.Hook => Program(campaign).AsHook(HookEvent.End),
             Place.Trigger => Program(campaign).Reads(Trigger.File),

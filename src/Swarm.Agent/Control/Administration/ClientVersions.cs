@@ -2,7 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swarm.Protocol;
 
-namespace Swarm.Agent.Control;
+namespace Swarm.Agent.Control.Administration;
 
 /// <summary>An agent serves the clients of its own release, of the previous one, and of later ones.</summary>
 internal static class ClientVersions
