@@ -114,6 +114,15 @@ internal sealed class SnapshotReader(ReadOnlyMemory<byte> bytes)
     internal T? Optional<T>(Func<T> read)
         where T : class => Flag() ? read() : null;
 
+    /// <summary>Reads the fields of <see cref="SnapshotWriter.AddTagged"/> that are there.</summary>
+    internal void Tagged(params (int Tag, Action Read)[] fields)
+    {
+        while (Int32() is not 0 and int tag)
+        {
+            (Array.Find(fields, field => field.Tag == tag).Read ?? throw Malformed())();
+        }
+    }
+
     /// <summary>Requires that everything has been read.</summary>
     internal void End()
     {

@@ -96,6 +96,24 @@ internal sealed class SnapshotWriter
         where TKey : struct, IComparable<TKey> =>
         AddEach(entries.OrderBy(entry => entry.Key), entry => write(entry.Key, entry.Value));
 
+    /// <summary>
+    /// Writes fields under their tags, which are positive, and leaves out those that have their defaults. So a field
+    /// that is added later changes no stored bytes, and needs no place of its own in the format.
+    /// </summary>
+    internal SnapshotWriter AddTagged(params ReadOnlySpan<(int Tag, bool IsSet, Action Write)> fields)
+    {
+        foreach ((int tag, bool isSet, Action write) in fields)
+        {
+            if (isSet)
+            {
+                Add(tag);
+                write();
+            }
+        }
+
+        return Add(0);
+    }
+
     /// <summary>Writes whether there is a value, then the value.</summary>
     internal SnapshotWriter AddOptional<T>(T? value, Action<T> write)
         where T : class

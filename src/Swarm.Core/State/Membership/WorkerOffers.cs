@@ -64,7 +64,7 @@ internal sealed class WorkerOffers
 
             if (protocol >= ProtocolVersion.WorkerEngines)
             {
-                to.Add(one.Offer.LacksEngines);
+                to.AddTagged((1, one.Offer.LacksEngines, () => to.Add(true)));
             }
         });
 
@@ -92,7 +92,12 @@ internal sealed class WorkerOffers
                 offer = offer with { Withdrawn = from.List(Shape), Problems = from.List(Problem) };
             }
 
-            bool lacksEngines = protocol < ProtocolVersion.WorkerEngines || from.Flag();
+            bool lacksEngines = protocol < ProtocolVersion.WorkerEngines;
+            if (!lacksEngines)
+            {
+                from.Tagged((1, () => lacksEngines = from.Flag()));
+            }
+
             _offers[key.Agent] = (key, offer with { LacksEngines = lacksEngines });
         });
         OnViewChanged(view);

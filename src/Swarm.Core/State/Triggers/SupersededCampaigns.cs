@@ -17,6 +17,8 @@ internal sealed class SupersededCampaigns
     private readonly Dictionary<CampaignId, CampaignId> _later = [];
     private readonly Queue<CampaignId> _marked = [];
 
+    internal bool IsEmpty => _files.Count == 0 && _marked.Count == 0;
+
     /// <summary>The campaign of the next version of a campaign's file; null if there is none.</summary>
     internal CampaignId? LaterThan(CampaignId id) => _later.TryGetValue(id, out CampaignId later) ? later : null;
 

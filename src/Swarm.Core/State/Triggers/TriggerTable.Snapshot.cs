@@ -35,13 +35,14 @@ internal sealed partial class TriggerTable
 
             if (protocol >= ProtocolVersion.UnseenWriters)
             {
-                to.Add(trigger.Terms.UnseenSettleMicros);
+                long unseen = trigger.Terms.UnseenSettleMicros;
+                to.AddTagged((1, unseen != 0, () => to.Add(unseen)));
             }
         }
 
         if (protocol >= ProtocolVersion.UnseenWriters)
         {
-            Superseded.Save(to);
+            to.AddTagged((1, !Superseded.IsEmpty, () => Superseded.Save(to)));
         }
     }
 
@@ -52,7 +53,12 @@ internal sealed partial class TriggerTable
             DataSetTerms? sets = from.Optional(() => new DataSetTerms(from.Text(), from.Text(), from.Int64()));
             (Digest, long) origin = (from.Digest(), from.Int64());
             bool exempts = protocol >= ProtocolVersion.ExemptWaits && from.Flag();
-            long unseen = protocol >= ProtocolVersion.UnseenWriters ? from.Int64() : 0;
+            long unseen = 0;
+            if (protocol >= ProtocolVersion.UnseenWriters)
+            {
+                from.Tagged((1, () => unseen = from.Int64()));
+            }
+
             TriggerTerms terms =
                 trigger.Terms with { Sets = sets, ExemptsWaiting = exempts, UnseenSettleMicros = unseen };
             _triggers[terms.Name] =
@@ -61,7 +67,7 @@ internal sealed partial class TriggerTable
 
         if (protocol >= ProtocolVersion.UnseenWriters)
         {
-            Superseded.Load(from);
+            from.Tagged((1, () => Superseded.Load(from)));
         }
     }
 
