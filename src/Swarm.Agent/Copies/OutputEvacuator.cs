@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Runtime;
-using Swarm.Agent.Staging;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core;
 using Swarm.Core.Primitives;

@@ -42,7 +42,6 @@ using Swarm.Agent.Sites;
 using Swarm.Agent.Sites.Context;
 using Swarm.Agent.Snapshots;
 using Swarm.Agent.Staging;
-using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Telemetry;

@@ -11,7 +11,6 @@ using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Hosting;
 

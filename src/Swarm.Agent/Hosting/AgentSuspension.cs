@@ -4,7 +4,6 @@ using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Hosting;
 

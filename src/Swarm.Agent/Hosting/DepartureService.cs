@@ -1,10 +1,7 @@
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Runtime;
-using Swarm.Agent.Staging;
-using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;

@@ -9,7 +9,6 @@ using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
-using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Plugins;
 

@@ -4,7 +4,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
-using Swarm.Agent.Peers.Links;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Replication;

@@ -5,7 +5,6 @@ using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Identity;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Protocol.V1;
 using Member = Swarm.Core.Views.Member;
 using MemberKey = Swarm.Core.Primitives.MemberKey;

@@ -4,7 +4,6 @@ using Swarm.Agent.Sites.Context;
 using Swarm.Agent.Sites.Transport;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.State.Sites;
 using V1 = Swarm.Protocol.V1;
 

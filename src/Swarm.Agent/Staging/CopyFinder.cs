@@ -1,8 +1,6 @@
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Content;
-using Swarm.Core.Primitives;
-using Swarm.Core.Views;
 
 namespace Swarm.Agent.Staging;
 

@@ -1,7 +1,6 @@
 using System.Collections;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Environments;
-using Swarm.Agent.Security.Administration;
 using Swarm.Model;
 using Swarm.Plugins;
 

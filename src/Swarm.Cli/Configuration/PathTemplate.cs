@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Swarm.Model;
-using Swarm.Sdk;
 
 namespace Swarm.Cli.Configuration;
 

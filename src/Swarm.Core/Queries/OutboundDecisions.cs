@@ -1,4 +1,3 @@
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State;

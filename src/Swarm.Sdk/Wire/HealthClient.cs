@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Swarm.Sdk.Views;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Swarm.Benchmarks.Activities;
 using Swarm.Sdk;
 using Swarm.Tests;
-using Activity = Swarm.Sdk.Activity;
 
 namespace Swarm.Benchmarks.Sites;
 

@@ -8,7 +8,6 @@ using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
-using Swarm.Tests;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;

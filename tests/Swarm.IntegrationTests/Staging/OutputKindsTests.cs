@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
-using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;

@@ -7,7 +7,6 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Plugins;
 

@@ -11,7 +11,6 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
-using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;

@@ -1,10 +1,8 @@
-using System.Diagnostics;
 using System.Text;
 using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
-using Swarm.Model;
 using Swarm.UnitTests.Architecture;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Swarm.Cli.Debugging;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.UnitTests.Sdk;
 using Xunit;
 
 namespace Swarm.UnitTests.Cli;

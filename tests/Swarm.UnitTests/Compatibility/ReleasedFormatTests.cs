@@ -1,5 +1,3 @@
-using Google.Protobuf;
-using Swarm.Protocol.V1;
 using Swarm.Simulation;
 using Swarm.Tests;
 using Xunit;

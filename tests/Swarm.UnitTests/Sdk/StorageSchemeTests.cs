@@ -1,5 +1,3 @@
-using Swarm.Agent.Wire;
-using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;

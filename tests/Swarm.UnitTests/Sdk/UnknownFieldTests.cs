@@ -1,8 +1,6 @@
 using Google.Protobuf;
 using Swarm.Model;
 using Swarm.Protocol;
-using Swarm.Sdk;
-using Swarm.Sdk.Views;
 using Xunit;
 using V1 = Swarm.Protocol.V1;
 

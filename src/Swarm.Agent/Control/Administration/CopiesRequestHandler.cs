@@ -1,7 +1,6 @@
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using V1 = Swarm.Protocol.V1;
 

@@ -8,7 +8,6 @@ using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;
 

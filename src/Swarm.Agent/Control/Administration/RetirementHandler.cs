@@ -1,13 +1,10 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Copies;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
-using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using V1 = Swarm.Protocol.V1;
 

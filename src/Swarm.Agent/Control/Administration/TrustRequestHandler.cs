@@ -2,7 +2,6 @@ using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Trust;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;

@@ -1,5 +1,4 @@
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;

@@ -1,7 +1,5 @@
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
 using Swarm.Agent.Workers.Allocations;
 using Swarm.Agent.Workers.Pool;

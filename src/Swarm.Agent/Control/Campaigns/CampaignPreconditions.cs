@@ -1,8 +1,6 @@
-using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
-using Swarm.Protocol;
 
 namespace Swarm.Agent.Control.Campaigns;
 

@@ -1,5 +1,4 @@
 using Swarm.Agent.Runtime;
-using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;

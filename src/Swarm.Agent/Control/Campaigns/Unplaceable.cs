@@ -1,6 +1,5 @@
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 

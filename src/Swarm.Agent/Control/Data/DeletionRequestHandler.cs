@@ -5,7 +5,6 @@ using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;

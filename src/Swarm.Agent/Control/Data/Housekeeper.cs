@@ -6,7 +6,6 @@ using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Control.Data;
 

@@ -3,7 +3,6 @@ using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;

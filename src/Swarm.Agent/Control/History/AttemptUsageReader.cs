@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Peers;

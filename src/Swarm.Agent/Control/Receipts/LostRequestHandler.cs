@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Peers;

@@ -7,7 +7,6 @@ using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Protocol;
 using static Swarm.Core.Queries.InboundDecisions;
 using V1 = Swarm.Protocol.V1;
