@@ -50,7 +50,7 @@ cat >held/campaign.cs <<END
 var c = new Swarm.Sdk.Campaign("held");
 foreach (string agent in new[] { "a", "b", "c" })
 {
-    c.Bash(agent, $"echo {agent} >> $work/starts; until [ -e $work/upgraded ]; do sleep 0.2; done").On(agent);
+    c.Bash(agent, \$"echo {agent} >> $work/starts; until [ -e $work/upgraded ]; do sleep 0.2; done").On(agent);
 }
 await c.DispatchAsync();
 END
@@ -58,14 +58,14 @@ cat >loop/campaign.cs <<END
 var c = new Swarm.Sdk.Campaign("loop");
 for (int round = 1; ; round++)
 {
-    var step = c.Step("round", round).Bash($"echo {round} >> $work/rounds; sleep 0.3; ls $work > seen").Writes("seen");
+    var step = c.Step("round", round).Bash(\$"echo {round} >> $work/rounds; sleep 0.3; ls $work > seen").Writes("seen");
     if ((await step.AtMostOnce().Output.ReadTextAsync()).Contains("upgraded")) { break; }
 }
 END
 cat >watch/campaign.cs <<END
 var c = new Swarm.Sdk.Campaign("watch");
-var read = c.Shell("read", $"cat {Swarm.Sdk.Trigger.File}").Stdout("name");
-c.Bash("note", $"echo {(await read.Output.ReadTextAsync()).Trim()} >> $work/fired");
+var read = c.Shell("read", \$"cat {Swarm.Sdk.Trigger.File}").Stdout("name");
+c.Bash("note", \$"echo {(await read.Output.ReadTextAsync()).Trim()} >> $work/fired");
 END
 mkdir -p state/swarm/a/data/in
 "$old/swarm" campaign run held/campaign.cs --id held --detach

@@ -138,6 +138,34 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
         Assert.Equal("7 /fast unset", (await swarm.RunAsync("activity", "logs", $"{id}/a")).Output.Trim());
     }
 
+    [RequiresTool("nats-server", "parsl-perf")]
+    [Trait("Tier", "Full")]
+    public async Task Parsl_runs_on_a_worker()
+    {
+        string path = $"/usr/bin:/bin:{Path.GetDirectoryName(RequiresToolAttribute.Find("parsl-perf"))}";
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);
+        await swarm.AddAsync("a", new AgentLaunchOptions(
+            ["sh", "-c", "PATH=$PATH:$0 exec \"$@\"", path, "env", "SWARM_WORKERS__ONLY=true"], [], []));
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        await using ChildProgram worker = swarm.Home.Start(
+            ["worker", "start", "--token-file", "token", "--scratch", "scratch"],
+            new KeyValuePair<string, string?>("PATH", path));
+        swarm.Home.File("flow.py", """
+            import os, parsl
+            parsl.load()
+            print(parsl.python_app(abs)(-42).result(), "SWARM_WORKER" in os.environ)
+            """);
+        string file = swarm.Home.File("c.cs", """
+            var campaign = new Swarm.Sdk.Campaign("c");
+            campaign.Step("a").Python("flow.py").By("parsl").Stdout("x");
+            await campaign.DispatchAsync();
+            """);
+
+        (await swarm.RunAsync("campaign", "run", file, "--results", "out")).AssertSuccess();
+
+        Assert.Equal("42 True\n", File.ReadAllText(swarm.Home.File("out/a/x")));
+    }
+
     private static void WriteTool(TestSwarm swarm, string line) => File.SetUnixFileMode(
         swarm.Home.File("tool", $"#!/bin/sh\n{line}\n"),
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

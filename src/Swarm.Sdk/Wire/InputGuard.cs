@@ -5,8 +5,8 @@ namespace Swarm.Sdk.Wire;
 
 /// <summary>Keeps the downloads of a campaign's outputs away from the files that it takes as inputs.</summary>
 /// <remarks>
-/// A program for release 0.2.0 may read its last result and expect it to be replaced, as in a warm start. For a
-/// campaign that is not a pipeline, the input is therefore set aside instead. The result of a project's step may
+/// A campaign without steps, such as an imported workflow, may read its last result and expect it to be replaced, as
+/// in a warm start. Its input is therefore set aside instead. The result of a project's step may
 /// replace a file of that project, as its engine does by hand. That file remains an input of later runs.
 /// </remarks>
 /// <param name="record">The campaign's record.</param>

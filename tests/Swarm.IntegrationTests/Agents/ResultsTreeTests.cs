@@ -4,6 +4,7 @@ using Swarm.Dashboard.Pages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
 using Xunit;
@@ -119,7 +120,8 @@ public sealed class ResultsTreeTests
         using TempFolder folder = new();
         string model = folder.Write("train/model", "1");
         Campaign campaign = new("warm");
-        campaign.Step("train").Bash("cat old old > model").Reads(new UserFile(model).As("old")).Writes("model");
+        campaign.Add(new ActivityDraft("train", "shell") { Arguments = ["sh", "-c", "cat old old > model"] })
+            .Reads(new UserFile(model).As("old")).Writes("model");
         CampaignRun run = await campaign.DispatchAsync(client);
         await run.Completion;
         List<string> warnings = [];

@@ -65,9 +65,9 @@ public sealed class HttpAccessTests : TestWithPrograms
     public void Queries_are_hidden_in_any_text(string text, string shown) => Assert.Equal(shown, DataRef.Redact(text));
 
     [Theory]
-    [InlineData(429, 90, true)]
-    [InlineData(503, 90, true)]
-    [InlineData(429, 3000, false)]
+    [InlineData(429, 10, true)]
+    [InlineData(503, 10, true)]
+    [InlineData(429, 90, false)]
     public async Task A_server_is_not_asked_again_before_its_retry_after(int status, int seconds, bool isAwaited)
     {
         SkippingTime time = new();

@@ -108,7 +108,8 @@ public sealed class WorkerAccessTests
             Hello = new() { Version = 1, KeepsRuns = true, Name = "w", Resources = new() { MilliCores = 4000 } },
         });
         await session.RequestStream.WriteAsync(new() { Ready = new() });
-        CampaignId id = await lender.SubmitAsync([.. paths.Select((_, i) => Sh($"a{i}", "echo right > x", "x"))]);
+        CampaignId id = await lender.SubmitAsync(
+            [.. paths.Select((_, i) => Sh($"a{i}", "echo right > x", "x") with { Lease = TimeSpan.FromSeconds(1) })]);
         int next = 0;
 
         await foreach (ToWorker message in session.ResponseStream.ReadAllAsync().Where(one => one.HasTicket).Take(4))
@@ -116,7 +117,7 @@ public sealed class WorkerAccessTests
             await (paths[next++] is { Length: > 0 } path ? SendAsync(message.Ticket, path) : Task.CompletedTask);
         }
 
-        await lender.UntilListedAsync(list => list.Workers.Count == 0);
+        await lender.UntilListedAsync(list => list.Workers.All(one => one.Note.Contains("unreachable")));
         await lender.AddAsync();
         Assert.Equal("right\n", await lender.ResultAsync(id, "a0/x"));
         Assert.Empty(Directory.GetFiles(lender.Agent.Options.State, "evil", SearchOption.AllDirectories));

@@ -25,16 +25,6 @@ public sealed class WorkerEngineTests
     public Task Its_programs_reach_each_other_in_a_sandbox() =>
         RunAsync(Script, "dask", ("python", "/usr/bin/python3"), (CommonOptions.Sandbox, "yes"));
 
-    [RequiresTool("nats-server", "parsl-perf")]
-    public Task Parsl_runs_on_a_worker() => RunAsync(
-        """
-        import parsl
-        parsl.load()
-        open("x", "w").write(str(parsl.python_app(abs)(-42).result()))
-        """,
-        "parsl",
-        ("python", Path.Combine(Path.GetDirectoryName(RequiresToolAttribute.Find("parsl-perf"))!, "python3")));
-
     [RequiresTool("nats-server", "snakemake")]
     public Task Snakemake_runs_on_a_worker() =>
         RunAsync("rule all:\n    output: 'x'\n    shell: 'printf 42 > x'\n", "snakemake");

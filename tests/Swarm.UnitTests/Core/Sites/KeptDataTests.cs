@@ -216,7 +216,7 @@ public sealed class KeptDataTests
     [InlineData(true)]
     public async Task The_steps_stay_that_a_program_adds_after_it_has_read_kept_data(bool isReleased)
     {
-        Activity raw = _campaign.Noop("raw");
+        Activity raw = _campaign.Noop("raw").Writes("x");
         _campaign.KeepAtSite(raw.Output);
         Activity summary = _campaign.Noop("summary").Reads(raw.Output);
         if (isReleased)
