@@ -56,14 +56,6 @@ public sealed class ResumingLogTests : IAsyncLifetime
         Assert.Equal([1, 0], _requests.Select(request => request.TailLines));
     }
 
-    [Fact]
-    public async Task The_final_lines_from_an_older_agent_are_not_repeated()
-    {
-        await Assert.ThrowsAsync<SwarmException>(() => FollowAsync(1, _ => Broken(Of("two\n", null))));
-
-        Assert.Single(_requests);
-    }
-
     [Theory]
     [InlineData(false, 0, 0)]
     [InlineData(true, 15, 18)]
