@@ -54,7 +54,10 @@ public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : ID
             [
                 "a-wide-campaign",
                 .. Enumerable.Range(0, 40).SelectMany(i => (string[])
-                    ["--bash", $"haplotypecaller-NA12878_tumour_replicate{i}-chromosome{i}", swarm.WaitFor("called")]),
+                [
+                    "--bash", $"haplotypecaller-NA12878_tumour_replicate{i}-chromosome{i}", swarm.WaitFor("called"),
+                    "--step", "haplotypecaller",
+                ]),
             ]);
         await using TestTerminal watch = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
 
@@ -62,7 +65,7 @@ public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : ID
         swarm.Open("called");
 
         Assert.StartsWith("a-wide-campaign  ", live[0], StringComparison.Ordinal);
-        Assert.Single(live, row => row.StartsWith("haplotypecaller-*  ░", StringComparison.Ordinal));
+        Assert.Single(live, row => row.StartsWith("haplotypecaller  ░", StringComparison.Ordinal));
         Assert.Equal(0, await watch.WaitForExitAsync());
 
         await using TestTerminal agents = await TestTerminal.StartSwarmAsync(swarm.Home, "agent", "list");

@@ -10,7 +10,7 @@ public sealed class ToolPackageTests(SourceBuild build, Packages packed) : IClas
 {
     [Fact]
     public void Packing_the_solution_gives_the_tool_and_the_libraries() => Assert.Equal(
-        new[] { "Cli", "Grpc", "Nats", "Plugins", "Sdk" }.Select(name => $"Swarm.{name}.{packed.Version}.nupkg"),
+        new[] { "Cli", "Plugins", "Sdk" }.Select(name => $"Swarm.{name}.{packed.Version}.nupkg"),
         Directory.GetFiles(packed.Feed).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
     [RequiresTool("nats-server", "bwrap")]

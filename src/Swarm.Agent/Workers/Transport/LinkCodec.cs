@@ -91,7 +91,8 @@ internal static class LinkCodec
             {
                 Name = spec.Name,
                 Plugin = spec.Plugin,
-                Options = spec.Options.ExceptBy(CommonOptions.Without(spec).Options.Keys, option => option.Key)
+                Options = spec.Options
+                    .ExceptBy(CommonOptions.Without(spec).Options.Keys.Except([EngineProjects.Option]), one => one.Key)
                     .ToDictionary(one => one.Key, one => one.Key == CommonOptions.Mounts ? one.Value : "yes"),
                 Environment = spec.Environment,
                 Outputs =
