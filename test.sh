@@ -3,7 +3,7 @@
 #
 #   ./test.sh [PART...]         all but the slow tests, which have the trait Tier=Full; it says what it left out
 #   ./test.sh --ci [PART...]    also all linters and analyzers, and the slow tests with the trait Run=CI
-#   ./test.sh --all [PART...]   everything, with the native agent unless NATIVE_AGENT=false
+#   ./test.sh --all [PART...]   everything; this and --ci test the native agent, unless NATIVE_AGENT=false
 #   ./test.sh --failed          what failed or did not finish in the latest run of each part
 #   ./test.sh --fast            the unit tests alone: no analyzers, no external tools, nothing installed
 #
@@ -55,7 +55,7 @@ if [ "$tier" != --failed ]; then
   for part in "${parts[@]}"; do echo "${tests_of[$part]:+${tests_of[$part]}$selection}" >"$results/$part.todo"; done
   if has end-to-end root browser; then
     rm -f "$results/native"   # tells --failed which program to test
-    [[ $tier != --all || ${NATIVE_AGENT:-true} = false ]] || touch "$results/native"
+    [[ $tier = --default || ${NATIVE_AGENT:-true} = false ]] || touch "$results/native"
   fi
 fi
 
@@ -133,6 +133,9 @@ cores=$(nproc)
 is_native || start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
+# The simulations have no deadlines, so they fill the time in which the native compiler and the other tests wait.
+# What a simulation allocates dies young, and it runs long enough for profiling to pay.
+hang_limit=60m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
 
 if has end-to-end root browser; then
   # The tests drive the published command. The demo and the packages copy it.
@@ -154,9 +157,6 @@ fi
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
 ! needs Packages || build packages tests/build-packages.sh
 
-# The simulations have no deadlines, so they fill the time in which the end-to-end tests wait. The builds leave none.
-# What a simulation allocates dies young, and it runs long enough for profiling to pay.
-hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
 finish unit
 
 start_tests end-to-end 0 EndToEndTests $((cores + 6)) scripts/as-user.sh scripts/with-compiler.sh

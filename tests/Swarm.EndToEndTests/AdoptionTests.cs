@@ -9,6 +9,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A new process of an agent takes over the local programs of the earlier one.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     // Each script first writes its name and process id. The gate 'away' opens while no agent runs.

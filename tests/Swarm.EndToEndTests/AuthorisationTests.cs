@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A multi-user swarm: whose campaigns run where, and who may access them.</summary>
+[Trait("Run", "CI")]
 public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime
 {

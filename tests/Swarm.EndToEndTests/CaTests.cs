@@ -9,6 +9,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A swarm with a CA: enrolment, rejection, revocation and the secrecy of keys.</summary>
+[Trait("Run", "CI")]
 public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime
 {

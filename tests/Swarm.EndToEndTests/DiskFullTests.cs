@@ -4,6 +4,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 7, without the power cut: agents survive full disks.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int DataAtRisk = 74;

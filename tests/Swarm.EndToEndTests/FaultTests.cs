@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Faults injected into real daemons. Each activity must be committed exactly once.</summary>
+[Trait("Run", "CI")]
 public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
@@ -27,7 +28,6 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Fault_2_a_frozen_agent_wakes_up_and_its_late_result_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -57,7 +57,6 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
     [Trait("User", "Root")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_by_every_agent()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -89,7 +88,6 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Fault_3_the_broker_is_killed_and_nothing_acknowledged_is_lost()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");

@@ -10,6 +10,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A web server with a private CA, which the agent trusts through <c>SSL_CERT_FILE</c>.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IDisposable
 {

@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The files that an attempt leaves, and that are no outputs, can be fetched.</summary>
 [Collection<ProgramCollection>]
+[Trait("Run", "CI")]
 public sealed class LeftoverTests(SoloSwarm solo)
 {
     private const string Warning = "it left files that are not outputs";

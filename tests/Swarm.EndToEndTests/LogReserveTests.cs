@@ -5,6 +5,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>Work shares a small ext4 disk with the log, and leaves it its reserve.</summary>
 [Trait("Tier", "Full")]
 [Trait("User", "Root")]
+[Trait("Run", "CI")]
 public sealed class LogReserveTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int DataAtRisk = 74;

@@ -5,6 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A single broker that moves, is backed up on a schedule, or fails to restore.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class LogUpkeepTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]

@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Swarms of <c>swarm init</c> lose their log, and are repaired with the printed commands.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<TestPrograms>
 {
     // 3206 is the repair of a race in nats-server, which any start on a busy host may need (MuteReplicaTests).

@@ -5,6 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>What real agents do and say when outputs are lost, or exist only once.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Chains = 12;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Users are told what a restore has lost.</summary>
+[Trait("Run", "CI")]
 public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]

@@ -15,6 +15,7 @@ public sealed class McpTests(SoloSwarm solo)
 
     [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
     [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task An_assistant_checks_runs_and_fixes_a_campaign_and_sees_no_secret() =>
         await RunAsync((await solo.UseAsync()).Home, "loop", "--agent", "solo");
 

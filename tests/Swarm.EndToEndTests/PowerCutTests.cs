@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Hosts lose power, and with it the writes that they have not synced.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Tasks = 60;

@@ -84,6 +84,7 @@ public sealed class ProxyTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server", "ip", "tinyproxy", AsRoot = true)]
+    [Trait("Run", "CI")]
     public async Task A_refusal_names_its_remedy_and_never_the_password()
     {
         (await _swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();

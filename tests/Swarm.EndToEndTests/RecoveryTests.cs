@@ -4,6 +4,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The replicas a and c are lost, the log is recovered from b, and they return.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A log that is replicated on three agents, with real servers. The fault suite has more cases.</summary>
+[Trait("Run", "CI")]
 public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Usage = 2;
@@ -194,7 +195,6 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats, "prlimit")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_replica_takes_part_again_after_a_write_has_failed()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

@@ -3,6 +3,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class SandboxedKeysTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IDisposable
 {

@@ -5,6 +5,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A rotated CA key and a revocation reach a linked site. The site <c>lab</c> opens the connections.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class SiteTrustTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime
 {

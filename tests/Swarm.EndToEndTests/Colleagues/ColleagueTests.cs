@@ -7,6 +7,7 @@ using static Swarm.EndToEndTests.Colleagues.SharedFacility;
 namespace Swarm.EndToEndTests.Colleagues;
 
 /// <summary>What a colleague of <c>swarm invite --user</c> may change, and what ends with a revocation.</summary>
+[Trait("Run", "CI")]
 public sealed class ColleagueTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
@@ -49,7 +50,6 @@ public sealed class ColleagueTests
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_colleague_removes_only_an_upload_that_is_theirs_alone_and_that_no_campaign_uses()
     {
         await using SharedFacility facility = await StartAsync();
@@ -77,7 +77,6 @@ public sealed class ColleagueTests
 
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_revocation_ends_the_open_streams_and_the_programs_unless_they_are_kept()
     {
         await using SharedFacility facility = await StartAsync();

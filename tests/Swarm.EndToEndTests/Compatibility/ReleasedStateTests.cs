@@ -5,6 +5,7 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 namespace Swarm.EndToEndTests.Compatibility;
 
 /// <summary>Today's agent opens the state folder that the agent of 0.1.0 left when it was killed.</summary>
+[Trait("Run", "CI")]
 public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]

@@ -6,6 +6,7 @@ using static Swarm.EndToEndTests.Compatibility.ReleasedState;
 namespace Swarm.EndToEndTests.Compatibility;
 
 /// <summary>Today's agent continues the swarm that the agent of 0.2.0 left when it was killed.</summary>
+[Trait("Run", "CI")]
 public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

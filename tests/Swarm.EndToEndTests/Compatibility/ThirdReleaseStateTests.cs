@@ -7,6 +7,7 @@ namespace Swarm.EndToEndTests.Compatibility;
 
 /// <summary>Today's agent continues the swarm that 0.3.0 or a later release left when it was killed.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {
@@ -15,11 +16,9 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         ContinueReleaseAsync("v3");
 
     [RequiresTool("nats-server")]
-    [Trait("Run", "CI")]
     public Task The_same_holds_for_the_swarm_of_the_fourth_release() => ContinueReleaseAsync("v4");
 
     [RequiresTool("nats-server")]
-    [Trait("Run", "CI")]
     public Task The_same_holds_for_the_swarm_of_the_fifth_release() => ContinueReleaseAsync("v5");
 
     private async Task ContinueReleaseAsync(string release)

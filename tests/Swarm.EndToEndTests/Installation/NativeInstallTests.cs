@@ -78,6 +78,7 @@ public sealed class NativeInstallTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_restart_takes_an_agent_on_dotnet_to_the_program_that_was_installed_since()
     {
         string published = $"SWARM_PUBLISHED={SwarmBinary.Folder}";

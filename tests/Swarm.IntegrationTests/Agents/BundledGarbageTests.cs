@@ -18,6 +18,7 @@ namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>The bundled files in the broker: when they are sent, and when they are removed.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class BundledGarbageTests
 {
     private static readonly byte[] s_reads = [.. Enumerable.Range(0, 300_000).Select(i => (byte)(i % 251))];
@@ -208,7 +209,6 @@ public sealed class BundledGarbageTests
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Run", "CI")]
     public async Task After_a_trim_no_part_of_the_archive_has_a_deleted_campaign()
     {
         await using LiveSwarm swarm =

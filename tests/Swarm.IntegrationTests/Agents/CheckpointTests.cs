@@ -9,6 +9,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Attempts that continue from a checkpoint or with raised limits, on full agents.</summary>
+[Trait("Run", "CI")]
 public sealed class CheckpointTests
 {
     // The first attempt saves its state and waits; a later one finds the state, must be able to write it, and ends.

@@ -17,6 +17,7 @@ using Placement = Swarm.Model.Placement;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Results that outlive their host: copies, retiring an agent, and a retry of what is lost.</summary>
+[Trait("Run", "CI")]
 public sealed class CopiesTests
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
@@ -83,7 +84,6 @@ public sealed class CopiesTests
     // The agents wait the usual five minutes before they restore a copy, which a first copy must not need.
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task The_usual_count_is_only_advice_until_a_suitable_host_joins_and_gets_the_earlier_results()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

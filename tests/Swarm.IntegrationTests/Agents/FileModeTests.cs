@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>A file is no more readable at another agent, site or client than its program made it.</summary>
+[Trait("Run", "CI")]
 public sealed class FileModeTests
 {
     private const UnixFileMode Readers = UnixFileMode.GroupRead | UnixFileMode.OtherRead;

@@ -17,6 +17,7 @@ using ShowCampaignRequest = Swarm.Protocol.V1.ShowCampaignRequest;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Log entries are permanent, so a bad entry from one member must not crash the others.</summary>
+[Trait("Run", "CI")]
 public sealed class HostileMemberTests
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);

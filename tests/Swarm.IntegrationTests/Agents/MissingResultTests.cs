@@ -18,13 +18,13 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>A result that no running agent holds is away or lost, and the status and its campaign agree.</summary>
+[Trait("Run", "CI")]
 public sealed class MissingResultTests
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_result_is_away_until_its_agent_is_evicted_and_then_lost_until_it_is_made_again()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -17,6 +17,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Lineage, provenance exports and predictions, read from full agents.</summary>
+[Trait("Run", "CI")]
 public sealed class ProvenanceTests
 {
     private const string ReadProv = """
@@ -215,7 +216,6 @@ public sealed class ProvenanceTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task No_export_has_a_named_secret_or_a_token()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

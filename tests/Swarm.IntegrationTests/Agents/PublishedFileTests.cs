@@ -11,6 +11,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Outputs that have left the content store are served from their published files, if unchanged.</summary>
+[Trait("Run", "CI")]
 public sealed class PublishedFileTests
 {
     // Too many files to be listed in the log.
@@ -18,7 +19,6 @@ public sealed class PublishedFileTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Only_unchanged_files_are_located_and_fetched_after_the_store_has_lost_them()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -13,13 +13,13 @@ using Xunit;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>What the summary, the analysis and the results folder say of a completed campaign with a flaw.</summary>
+[Trait("Run", "CI")]
 public sealed class ResultWarningTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Killed_processes_and_a_missing_copy_are_reported_and_the_copy_follows_the_drain()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

@@ -20,6 +20,7 @@ namespace Swarm.IntegrationTests.Agents;
 /// <summary>
 /// Snapshots of the replicated state on full agents: starting from one, refusing one, and trimming the log.
 /// </summary>
+[Trait("Run", "CI")]
 public sealed class SnapshotTests : IDisposable
 {
     private static readonly PoolOptions s_purgeable = new() { Retention = TimeSpan.FromDays(365) };

@@ -9,6 +9,7 @@ namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>An agent lists activities by step, and says what each step runs.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class StepListingTests
 {
     [RequiresTool("nats-server")]

@@ -13,6 +13,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>An upload that is too large for the broker is stored on two agents before it is acknowledged.</summary>
+[Trait("Run", "CI")]
 public sealed class UploadTests
 {
     private const int LargeBytes = (64 << 20) + 1;
@@ -77,7 +78,6 @@ public sealed class UploadTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_single_agent_warns_that_it_has_the_only_copy()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

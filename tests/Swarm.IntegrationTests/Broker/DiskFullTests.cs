@@ -16,6 +16,7 @@ namespace Swarm.IntegrationTests.Broker;
 /// freed.
 /// </summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class DiskFullTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

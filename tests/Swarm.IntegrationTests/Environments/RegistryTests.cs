@@ -60,6 +60,7 @@ public sealed class RegistryTests : EnvironmentTestBase
     }
 
     [RequiresTool("docker-registry", "skopeo", "podman", "runc")]
+    [Trait("Run", "CI")]
     public async Task Credentials_and_what_they_pulled_are_only_for_their_owners()
     {
         RegistryOptions login = new()

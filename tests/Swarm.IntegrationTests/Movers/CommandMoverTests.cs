@@ -10,6 +10,7 @@ namespace Swarm.IntegrationTests.Movers;
 
 /// <summary>The mover that runs commands: its presets against real servers, and an operator's own command.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class CommandMoverTests : TestWithPrograms
 {
     private const string Odd = "-a b;$(c)'%41#é:[x]";

@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Movers;
 
 /// <summary>An upload replaces only what a campaign has put there.</summary>
+[Trait("Run", "CI")]
 public sealed class KeptUploadTests
 {
     [RequiresTool("rsync")]

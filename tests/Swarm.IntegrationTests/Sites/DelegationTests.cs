@@ -11,6 +11,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>Which work flows between connected sites, and which data follows it.</summary>
+[Trait("Run", "CI")]
 public sealed class DelegationTests
 {
     [RequiresTool("nats-server")]
@@ -45,7 +46,6 @@ public sealed class DelegationTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task Work_and_data_also_flow_to_the_site_that_opens_the_connection_and_through_it_to_a_third()
     {
         await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);
@@ -135,7 +135,6 @@ public sealed class DelegationTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task What_is_computed_from_kept_data_leaves_only_if_a_step_releases_it()
     {
         await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);

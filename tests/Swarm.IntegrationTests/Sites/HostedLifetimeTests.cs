@@ -9,6 +9,7 @@ namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>What comes home, and how long the hosting site keeps the rest.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class HostedLifetimeTests : TwoSites
 {
     [RequiresTool("nats-server")]

@@ -8,6 +8,7 @@ namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>Outputs of a linked site that neither site has any more.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class RemoteLossTests : TwoSites
 {
     private ActivitySpec Make => Far("make", "echo made > big", "big");

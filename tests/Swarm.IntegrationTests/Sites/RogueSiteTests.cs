@@ -20,6 +20,7 @@ namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>A linked site that lies, floods, or asks for what it was not offered.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class RogueSiteTests : IAsyncLifetime
 {
     private const string Secret = "the secret\n";

@@ -10,6 +10,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Workers;
 
 /// <summary>What a worker's token admits it to, and what it cannot do.</summary>
+[Trait("Run", "CI")]
 public sealed class WorkerAccessTests
 {
     [RequiresTool("nats-server")]
@@ -93,7 +94,6 @@ public sealed class WorkerAccessTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    [Trait("Run", "CI")]
     public async Task A_worker_that_writes_outside_its_work_folder_or_falls_silent_only_loses_its_attempt()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync(
