@@ -47,6 +47,28 @@ public sealed class SingleStartTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool("nats-server")]
+    public async Task What_it_wrote_before_its_agent_could_report_the_start_can_be_fetched()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("c.cs", $"""
+            var c = new Swarm.Sdk.Campaign("sample");
+            c.Step("ablate").Bash("echo 1 > half; kill -9 {swarm["b"].ProcessId}; sleep 600")
+                .On("b").AtMostOnce().Lease(TimeSpan.Zero);
+            await c.DispatchAsync();
+            """);
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        Assert.Equal(ExitCode.Failed, (await run.WaitAsync(s_limit)).ExitCode);
+
+        await swarm["b"].StartAsync();
+
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("data", "get", "last", "left", "--leftovers")).ExitCode == 0
+                && File.Exists(swarm.Home.File("left/ablate/half")),
+            s_limit,
+            "what it had measured can be fetched");
+    }
+
+    [RequiresTool("nats-server")]
     public async Task The_same_command_after_an_interruption_is_refused_and_both_ways_to_go_on_work()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");

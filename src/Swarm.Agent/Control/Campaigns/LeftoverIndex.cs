@@ -68,7 +68,10 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
     {
         if (activity.StartsOnce && !changes.Any(change => change.State == ActivityState.Completed))
         {
-            return changes.FirstOrDefault(change => change.State == ActivityState.Running);
+            // A program can have written files before the log says that it runs.
+            bool mayHaveStarted = changes.Any(change => change.Code == ErrorCode.AlreadyStarted
+                || change.State is ActivityState.Running or ActivityState.Canceled);
+            return mayHaveStarted ? changes.LastOrDefault(change => change.State.IsOpen()) : null;
         }
 
         return EngineProjects.IsProject(activity)

@@ -48,7 +48,7 @@ internal sealed class LeftoverRequestHandler(
             while (!failures.ContainsKey(holder) && await TryNextAsync(chunks, holder, failures))
             {
                 // An attempt whose end its agent has not reported may have written nothing.
-                if (chunks.Current.Problem.Length == 0 || change.State != ActivityState.Running)
+                if (chunks.Current.Problem.Length == 0 || !change.State.IsOpen())
                 {
                     chunks.Current.Activity = name;
                     yield return chunks.Current;
