@@ -110,17 +110,25 @@ public sealed class WorkerAccessTests
         await session.RequestStream.WriteAsync(new() { Ready = new() });
         CampaignId id = await lender.SubmitAsync(
             [.. paths.Select((_, i) => Sh($"a{i}", "echo right > x", "x") with { Lease = TimeSpan.FromSeconds(1) })]);
-        int next = 0;
 
-        await foreach (ToWorker message in session.ResponseStream.ReadAllAsync().Where(one => one.HasTicket).Take(4))
+        // It sends heartbeats until it has served its tickets, however long that takes.
+        Task served = ServeAsync();
+        using PeriodicTimer beat = new(TimeSpan.FromMilliseconds(500), TimeProvider.System);
+        while (await beat.WaitForNextTickAsync() && !served.IsCompleted)
         {
-            await (paths[next++] is { Length: > 0 } path ? SendAsync(message.Ticket, path) : Task.CompletedTask);
+            await session.RequestStream.WriteAsync(new());
         }
 
+        await served;
         await lender.UntilListedAsync(list => list.Workers.All(one => one.Note.Contains("unreachable")));
         await lender.AddAsync();
         Assert.Equal("right\n", await lender.ResultAsync(id, "a0/x"));
         Assert.Empty(Directory.GetFiles(lender.Agent.Options.State, "evil", SearchOption.AllDirectories));
+
+        async Task ServeAsync() => await Task.WhenAll(await session.ResponseStream.ReadAllAsync()
+            .Where(one => one.HasTicket).Take(paths.Length)
+            .Select((message, i) => paths[i].Length > 0 ? SendAsync(message.Ticket, paths[i]) : Task.CompletedTask)
+            .ToListAsync());
 
         async Task SendAsync(string ticket, string path)
         {
