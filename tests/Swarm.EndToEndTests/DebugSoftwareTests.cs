@@ -138,9 +138,9 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
             """);
         await FailAsync($"""
             string line = "echo $(cat /word) $TEXT $API_TOKEN $STRAY > x; cat x; exit 3";
-            c.Step("pulled").Run("sh", "-c", line).Container("{image}")
+            c.Step("pulled").Plugin("shell", line).With("shell", "/bin/sh").Container("{image}")
                 .Env("TEXT", "it's $HOME").Env("API_TOKEN", "hunter22");
-            c.Step("file").Run("sh", "-c", line).Container("one.tar");
+            c.Step("file").Plugin("shell", line).With("shell", "/bin/sh").Container("one.tar");
             """);
         await PushAsync("two");
 
