@@ -64,10 +64,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
         new BodyCheck(carried, _problems).Run(
             activities, name => before?.TryFind(name, out int index) == true ? before.Activities[index] : null);
         activities = open is null || _problems.Count > 0 ? activities : OpenDraft.Declare(activities, carried);
-        activities = open?.KeepAfterRead(activities) ?? activities;
         DataRef[] marks = before is not null ? []
             : [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
         marks = urls is null ? marks : [.. marks.Select(mark => urls.Resolve(mark, null))];
+        activities = new KeptReads(before?.Settings.KeptAtSite ?? marks, folder)
+            .Guard(activities, campaign.Sheets, open?.KeptRead, _problems);
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
         files = before is null ? files : [.. files.IntersectBy(graph.LatestFiles, file => file.Carried)];
         FrozenCampaign frozen = new(graph, before is null ? CampaignBytes.Encode(graph) : default, files)
@@ -88,7 +89,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
                 .. ProjectBinder.WarningsFor(withBodies),
                 .. campaign.Projects.Values.Select(project => project.Warning).OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),
-                .. KeptMarks.WarningsFor(marks, withBodies),
+                .. KeptMarks.WarningsFor(marks.Where(mark => KeptReads.PathOf(mark, folder) is null), withBodies),
             ],
         };
         _problems.AddRange(ResultPlaces.Nested(graph));

@@ -15,9 +15,6 @@ internal sealed class OpenDraft
     private string _settings = "";
     private int _parts;
 
-    // The first step whose kept result the program has asked for.
-    private string? _keptRead;
-
     internal OpenDraft(Campaign campaign, CampaignId id)
     {
         (_campaign, Id) = (campaign, id);
@@ -36,6 +33,9 @@ internal sealed class OpenDraft
     internal List<string> Warnings { get; } = [];
 
     internal CallWriter Calls { get; }
+
+    /// <summary>The first step whose kept result the program has asked for.</summary>
+    internal string? KeptRead { get; private set; }
 
     /// <summary>The joins of the maps that no step has read whole so far.</summary>
     internal Dictionary<string, ActivitySpec> UnusedJoins { get; } = new(StringComparer.Ordinal);
@@ -73,23 +73,7 @@ internal sealed class OpenDraft
 
     /// <summary>Notes that the program reads the values or files of some activities.</summary>
     internal void NoteRead(IEnumerable<string> activities) =>
-        _keptRead ??= activities.FirstOrDefault(name => KeptData.IsKept(Graph!, new DataRef.Output(name, "")));
-
-    /// <summary>Makes steps stay at the site once the program has read kept data, which it may put into them.</summary>
-    internal ActivitySpec[] KeepAfterRead(ActivitySpec[] activities)
-    {
-        if (_keptRead is null)
-        {
-            return activities;
-        }
-
-        string read = Printable.Of(_keptRead, 60);
-        Problems.AddRange(activities.Where(SiteReferences.AreIn).Select(activity => new CampaignProblem(
-            activity.Name,
-            $"it names a site, but the program has read the result of '{read}', which is kept at this one",
-            $"call ReleaseFromSite() on '{read}' if that result may leave")));
-        return Array.ConvertAll(activities, activity => activity with { StaysAtSite = true });
-    }
+        KeptRead ??= activities.FirstOrDefault(name => KeptData.IsKept(Graph!, new DataRef.Output(name, "")));
 
     /// <summary>The campaign with a further part.</summary>
     /// <exception cref="CampaignInvalidException">That is invalid.</exception>

@@ -200,6 +200,33 @@ public sealed class KeptDataTests
     }
 
     [Fact]
+    public async Task Beside_kept_files_only_placed_steps_leave_and_none_after_a_kept_sheet_was_read()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-kept-");
+        try
+        {
+            string cohort = Path.Combine(folder.CreateSubdirectory("raw").FullName, "cohort.csv");
+            await File.WriteAllTextAsync(cohort, "patient\nAda\n");
+            Campaign campaign = new("c", null, Path.Combine(folder.FullName, "campaign.cs"));
+            campaign.KeepAtSite("raw").Step("quotes").Run("echo", await File.ReadAllTextAsync(cohort));
+            campaign.Noop("placed").On("site:hpc");
+
+            FrozenCampaign frozen = await campaign.FreezeAsync(default);
+
+            Assert.Equal([true, false], frozen.Graph.Activities.Select(activity => activity.StaysAtSite));
+            Assert.Empty(frozen.Warnings);
+            campaign.ReadSheet("raw/cohort.csv");
+            Assert.Contains(
+                "cohort.csv', which is kept",
+                (await Assert.ThrowsAsync<CampaignInvalidException>(() => campaign.FreezeAsync(default))).Message);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
     public void A_sub_campaign_does_not_lose_its_marks()
     {
         _campaign.StayAtSite().Noop("read").Reads("scope://raw");
