@@ -18,6 +18,9 @@ internal static class Leftovers
     /// <summary>How long an agent keeps them at most.</summary>
     internal const int LifetimeDays = 7;
 
+    /// <summary>An attempt before the last has the folder ACTIVITY, this text and its number.</summary>
+    internal const string AttemptInfix = ".attempt-";
+
     private const int MaxNameLength = 80;
 
     /// <summary>

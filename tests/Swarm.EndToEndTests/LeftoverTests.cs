@@ -127,6 +127,39 @@ public sealed class LeftoverTests(SoloSwarm solo)
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_folder_shows_the_leftovers_of_one_attempt()
+    {
+        TestHome home = (await solo.UseAsync()).Home;
+        string[] fetch = ["data", "get", "again", "again", "--leftovers"];
+        await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("again");
+            c.Step("fit").Bash($"printf $SWARM_ATTEMPT | tee state > only-$SWARM_ATTEMPT; false");
+            c.Step("once").Bash($"test $SWARM_ATTEMPT = 2 || printf 1 > core; false");
+            await c.DispatchAsync();
+            """, "--id", "again");
+        await FetchAsync(home, fetch);
+        home.File("again/fit/notes", "mine");
+
+        await home.RunAsync("campaign", "retry", "again");
+        await home.RunAsync("campaign", "watch", "again");
+
+        Assert.Equal(
+            new()
+            {
+                ["fit/state"] = "2",
+                ["fit/only-2"] = "2",
+                ["fit/notes"] = "mine",
+                ["fit/.swarm-old/downloads/state"] = "1",
+                ["fit/.swarm-old/downloads/only-1"] = "1",
+                ["once/.swarm-old/downloads/core"] = "1",
+                ["fit.attempt-1/state"] = "1",
+                ["fit.attempt-1/only-1"] = "1",
+                ["once.attempt-1/core"] = "1",
+            },
+            await FetchAsync(home, fetch));
+    }
+
+    [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
     public async Task The_files_of_calls_that_share_an_activity_are_kept_apart_until_the_campaign_is_deleted()
     {

@@ -2,13 +2,17 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Saves a campaign's <see cref="Leftovers"/> as <c>FOLDER/ACTIVITY/path</c>, each only if whole.</summary>
+/// <summary>
+/// Saves a campaign's <see cref="Leftovers"/> as <c>FOLDER/ACTIVITY/path</c>, each only if whole. What an earlier
+/// download has put there is set aside, so that the folder shows one attempt.
+/// </summary>
 internal sealed class LeftoverDownload(SwarmClient client, string folder)
 {
     private const UnixFileMode OwnerUses = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int Permissions = 0x1ff;
 
-    private readonly SavedFiles _files = new();
+    private readonly SavedFiles _files = new() { AreLeftovers = true };
+    private readonly HashSet<string> _attempts = [];
 
     /// <inheritdoc cref="SavedFiles.Warnings"/>
     internal IEnumerable<string> Warnings => _files.Warnings;
@@ -45,6 +49,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
             }
 
             await EndAsync(part, cancellationToken).ConfigureAwait(false);
+            await SetEarlierAsideAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -63,6 +68,15 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
         }
     }
 
+    // An attempt that has been followed by another had the activity's own folder before.
+    private Task SetEarlierAsideAsync(CancellationToken cancellationToken)
+    {
+        ResultFolder files = new(folder, "");
+        IEnumerable<string> others = _attempts.Union(_attempts.Select(name => name.Split(Leftovers.AttemptInfix)[0]))
+            .SelectMany(files.FilesAt).Except(ResultRecord.Peek(folder).Select(result => result.Path));
+        return _files.SetAsideAsync([.. others.Select(files.PathOf).Except(Saved)], cancellationToken);
+    }
+
     private Part? Begin(V1.LeftoverChunk chunk)
     {
         string path = $"{chunk.Activity}/{chunk.Path}";
@@ -72,6 +86,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
             return null;
         }
 
+        _attempts.Add(chunk.Activity);
         string target = Path.GetFullPath(Path.Combine(folder, path));
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
         FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };

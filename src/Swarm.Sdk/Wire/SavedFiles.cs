@@ -16,10 +16,18 @@ internal sealed class SavedFiles
     private static readonly Lock s_gate = new();
 
     private readonly ConcurrentQueue<string> _kept = [];
+    private readonly SortedSet<string> _outdated = new(StringComparer.Ordinal);
     private readonly Lazy<HashSet<ulong>> _earlier = new(Read);
 
-    /// <summary>The warning about the files that were kept, if there are any.</summary>
-    internal IEnumerable<string> Warnings => _kept.IsEmpty ? [] : [KeptFiles.WarningOf(_kept)];
+    /// <summary>Whether the files expire in the swarm, so that a later download sets them aside.</summary>
+    internal bool AreLeftovers { get; init; }
+
+    /// <summary>The warnings about the files that were kept.</summary>
+    internal IEnumerable<string> Warnings => new[]
+    {
+        KeptFiles.WarningOf(_kept),
+        _outdated.Count == 0 ? "" : $"moved the leftovers of another attempt to {EarlierRuns.Named(_outdated)}",
+    }.Where(warning => warning.Length > 0);
 
     // No agent's name starts with a dot.
     private static string Journal => Path.Combine(AgentLocator.Default.StateRoot, ".saved");
@@ -31,21 +39,45 @@ internal sealed class SavedFiles
     {
         foreach ((string path, Digest content) in files.Where(file => File.Exists(file.Path)))
         {
-            if (await TryHashAsync(new FileInfo(path), cancellationToken).ConfigureAwait(false) is not { } old
-                || (old != content && !_earlier.Value.Contains(KeyOf(path, old))))
+            Digest? old = await TryHashAsync(new FileInfo(path), cancellationToken).ConfigureAwait(false);
+            bool isEarlier = old is not null && _earlier.Value.Contains(KeyOf(path, old.Value));
+            if (old != content && !isEarlier)
             {
-                string place = KeptFiles.FreePlaceOf(path, "downloads", Path.Exists);
-                Directory.CreateDirectory(Path.GetDirectoryName(place)!);
-                File.Move(path, place);
-                _kept.Enqueue(place);
+                _kept.Enqueue(Keep(path));
+            }
+            else if (old != content && AreLeftovers)
+            {
+                _outdated.Add(Keep(path));
             }
         }
 
         Append([.. files.Select(file => KeyOf(file.Path, file.Content))]);
     }
 
-    private static ulong KeyOf(string path, Digest content) =>
-        Digest.Of(Encoding.UTF8.GetBytes($"{content} {path}")).Prefix;
+    /// <summary>Sets aside those of some files that are as an earlier download of this kind has saved them.</summary>
+    /// <exception cref="IOException">One cannot be moved.</exception>
+    internal async Task SetAsideAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
+    {
+        foreach (string path in paths)
+        {
+            if (await TryHashAsync(new FileInfo(path), cancellationToken).ConfigureAwait(false) is { } content
+                && _earlier.Value.Contains(KeyOf(path, content)))
+            {
+                _outdated.Add(Keep(path));
+            }
+        }
+    }
+
+    private static string Keep(string path)
+    {
+        string place = KeptFiles.FreePlaceOf(path, "downloads", Path.Exists);
+        Directory.CreateDirectory(Path.GetDirectoryName(place)!);
+        File.Move(path, place);
+        return place;
+    }
+
+    private ulong KeyOf(string path, Digest content) =>
+        Digest.Of(Encoding.UTF8.GetBytes($"{(AreLeftovers ? "left " : "")}{content} {path}")).Prefix;
 
     // Null for a link, and for a file that cannot be read.
     private static async Task<Digest?> TryHashAsync(FileInfo file, CancellationToken cancellationToken)

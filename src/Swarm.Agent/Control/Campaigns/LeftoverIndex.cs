@@ -47,7 +47,8 @@ internal sealed class LeftoverIndex(ICoreReader reader, CampaignWatch watch)
                 where end.Agent is not null
                 join one in same on end.Activity equals one.Run.Index
                 let isLast = watch.LastOf(one.Run) is not { } last || last.Attempt == end.Attempt
-                select (graph.Activities[one.Index].Name + (isLast ? "" : $".attempt-{end.Attempt.Number}"), end));
+                let name = graph.Activities[one.Index].Name
+                select (isLast ? name : $"{name}{Leftovers.AttemptInfix}{end.Attempt.Number}", end));
         }
 
         return kept;
