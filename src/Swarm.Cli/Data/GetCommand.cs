@@ -129,6 +129,8 @@ internal static class GetCommand
     private static async Task<IReadOnlyList<string>> SaveFlatAsync(
         SwarmClient client, string campaign, string folder, CommandContext context, CancellationToken cancellationToken)
     {
+        using IDisposable? turn =
+            await FolderTurn.TakeAsync(folder, context.Terminal.Warn, client.Connection.Time, cancellationToken);
         FlatDownload download = new(client, campaign, folder);
         try
         {

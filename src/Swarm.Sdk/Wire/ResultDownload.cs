@@ -57,6 +57,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
         async Task<bool> TrySaveAsync(IReadOnlyList<int> completed)
         {
+            using IDisposable? turn = await TakeTurnAsync(ended).ConfigureAwait(false);
             try
             {
                 List<ActivitySummary> listed = await client
@@ -86,6 +87,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     {
         try
         {
+            using IDisposable? turn = await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
             return await SaveRestAsync(campaign, scope, cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -97,6 +99,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
     /// <summary>Warns of the state in which an unfinished download leaves the folder.</summary>
     internal void Abandon() => warn(_run is null ? [] : _update.Abandon());
+
+    private Task<IDisposable?> TakeTurnAsync(CancellationToken cancellationToken) =>
+        FolderTurn.TakeAsync(folder, warn, client.Connection.Time, cancellationToken);
 
     private async Task<IReadOnlyList<string>> SaveRestAsync(
         string campaign, OutputScope scope, CancellationToken cancellationToken)

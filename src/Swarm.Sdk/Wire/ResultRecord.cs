@@ -15,8 +15,6 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
     /// <summary>The record's name. Agents leave such names out of input folders.</summary>
     internal const string FileName = ".swarm-results";
 
-    // A file that another process has locked, on Linux, macOS and Windows.
-    private static readonly int[] s_lockErrors = [11, 35, unchecked((int)0x80070020)];
     private static readonly TimeSpan s_lockTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_lockPoll = TimeSpan.FromMilliseconds(10);
 
@@ -37,6 +35,9 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
         $"'{folder.PathOf(FileName)}' was damaged, so the folder may hold results of other runs that are not named "
             + "here; for this run's alone, use 'swarm data get' with an empty folder",
     ];
+
+    /// <summary>Whether another process has locked the file, on Linux, macOS or Windows.</summary>
+    internal static bool IsLocked(IOException failure) => failure.HResult is 11 or 35 or unchecked((int)0x80070020);
 
     internal SavedResult? Find(string path) => _files.GetValueOrDefault(path);
 
@@ -157,8 +158,7 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
                     return;
                 }
             }
-            catch (IOException locked)
-                when (s_lockErrors.Contains(locked.HResult) && time.GetElapsedTime(began) < s_lockTimeout)
+            catch (IOException locked) when (IsLocked(locked) && time.GetElapsedTime(began) < s_lockTimeout)
             {
                 await Task.Delay(s_lockPoll, time, cancellationToken).ConfigureAwait(false);
             }

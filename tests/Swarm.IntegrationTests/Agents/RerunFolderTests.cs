@@ -393,6 +393,25 @@ public sealed class RerunFolderTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    public async Task Downloads_at_the_same_time_leave_the_files_of_one_run()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string[] runs = await Task.WhenAll("ab".Select(sample =>
+        {
+            Campaign campaign = new("samples");
+            campaign.Step("make").Bash($"mkdir {Result("d")}; for n in $(seq 300); do echo {$"{sample}"} > d/$n; done");
+            return FinishAsync(client, campaign);
+        }));
+
+        await Task.WhenAll(runs.Select(run =>
+            new ResultDownload(client, _folder.Below("out"), _ => { }).SaveAsync(run, OutputScope.Final, default)));
+
+        string[] contents = [.. Directory.GetFiles(_folder.Below("out", "d")).Select(File.ReadAllText)];
+        Assert.Equal((300, 1), (contents.Length, contents.Distinct().Count()));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task An_interrupted_download_names_the_moved_edit_and_the_mix()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
