@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.State;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
@@ -39,11 +38,6 @@ public sealed class InboundDecisions
         }
 
         ActivitySpec activity = submitted.Graph.Activities[^1];
-        if (activity.Delegated is not null && _core.Protocol < ProtocolVersion.ContinuedDelegations)
-        {
-            throw Returned($"protocol {ProtocolVersion.ContinuedDelegations} is not active");
-        }
-
         RequireHost(submitted, activity);
         return activity.Delegated is { CanRunAtHome: true }
             && HostingRules.GetHourlyDelay(link, brokerMicros) is { } hour

@@ -98,8 +98,6 @@ public sealed class OutboundDecisions
         RunOrder order = campaign.OrderOf(index, campaign.Activities[index].Attempt);
         return new Delegation(_core.Sites.IdOf(link, order.Activity, order.Attempt), link.Site, order)
         {
-            IsContinued = link.Offer.ContinuesAttempts || order.Reuse is not null,
-            PredatesLeases = link.Offer.Protocol < ProtocolVersion.Leases,
             CanRunAtHome = order.Reuse is null
                 && _core.View.Members.Any(member => _core.GetRefusalReason(member, campaign.Owner, order.Spec) is null),
             EarlierSource = order.Reuse is { NeedsOutputs: true, Provenance.IsAtHome: false } earlier

@@ -206,14 +206,6 @@ public sealed class SiteQueries
                     $"no site '{site}' is linked; 'swarm site list' shows the links", WaitKind.UnlinkedSite, site);
             }
 
-            if (Links.Count > 0 && !Links.Any(link => link.Offer.ContinuesAttempts)
-                && SiteSupport.GetLoss(spec) is { } loss
-                && _core.View.Members.Any(member => _core.GetRefusalReason(member, campaign.Owner, spec) is null))
-            {
-                yield return StatusNote.Of($"it stays at this site, because at another {loss}");
-                yield break;
-            }
-
             foreach (SiteLink link in Links.Where(link => (spec.Placement.Site ?? link.Site) == link.Site))
             {
                 (WaitKind kind, string why) = ExplainAt(link, campaign, spec, brokerMicros);

@@ -8,6 +8,7 @@ using Swarm.Agent.Sites;
 using Swarm.Agent.Sites.Transport;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -41,7 +42,8 @@ internal sealed class RogueGateway : IAsyncDisposable
         {
             Allow = new([new([$"*@{victim}"])]),
         };
-        V1.SiteOffer offer = SiteCodec.Write(new SiteOffer([(AgentId.Parse("rogue"), fast)], 4000, []));
+        V1.SiteOffer offer = SiteCodec.Write(
+            new SiteOffer([(AgentId.Parse("rogue"), fast)], 4000, []) { Protocol = ProtocolVersion.Latest });
         _tasks.Start(() => SendAsync(new V1.SiteMessage { Offer = offer, FreeMilliCores = 4000 }));
         _tasks.Start(() => _channel.BeatAsync(_stop.Token));
         Ended = ReceiveAsync();

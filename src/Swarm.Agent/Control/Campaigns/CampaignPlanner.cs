@@ -31,7 +31,6 @@ internal static class CampaignPlanner
             (core, _) =>
             {
                 reply.Problems.AddRange(Unplaceable.In(graph, owner, core.Queries));
-                SiteSettingCheck.Run(graph, owner, core.Queries);
                 return core.Queries.View.Members.Count;
             },
             cancellationToken);

@@ -237,8 +237,7 @@ internal sealed class SubmissionHandler(
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries, waits);
                 return problems.Count == 0
-                    ? warnings.Concat(waits)
-                        .Concat(SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)).ToArray()
+                    ? warnings.Concat(waits).ToArray()
                     : throw new SwarmException(
                         ErrorCode.NobodyCanRun,
                         "no agent in the swarm can run this campaign:\n"

@@ -5,7 +5,6 @@ using Swarm.Agent.Sites.Outbound;
 using Swarm.Agent.Sites.Transport;
 using Swarm.Agent.Staging;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.State.Sites;
 using Swarm.Protocol;
 using Origin = Swarm.Protocol.V1.SiteReleases.Types.Origin;
@@ -40,8 +39,7 @@ internal sealed class HostedSweep(SiteContext context, SiteReader reader)
                     reader.Link, (core, link, micros) => (link, core.Queries.Headers, micros), token);
                 period = new[] { period, TimeSpan.FromMicroseconds(link.Terms.ReclaimMicros) }.Min();
                 List<CampaignHeader> ended = [];
-                foreach (CampaignHeader header in
-                    link.Offer.Protocol >= ProtocolVersion.HostedLifetime ? headers.ChangedSince(null) : [])
+                foreach (CampaignHeader header in headers.ChangedSince(null))
                 {
                     scanned++;
                     if (header.State.IsFinal() && HostedLifetime.IsOf(link, header))

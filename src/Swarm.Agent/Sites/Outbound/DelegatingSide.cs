@@ -54,7 +54,6 @@ internal sealed class DelegatingSide(
             return;
         }
 
-        // A site of an older protocol does not repeat the digests that it was sent.
         RunResult result = RemoteOutcomes.ResultOf(
             open.Delegation,
             OutcomeCodec.Decode(status.Outcome),

@@ -114,7 +114,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             return new ProvidedOutputs(await ManifestOfAsync(files, cancellationToken), source);
         }
 
-        if (_order is not { Reuse: null, Checkpoint: { } checkpoint } || !delegation.IsContinued)
+        if (_order is not { Reuse: null, Checkpoint: { } checkpoint })
         {
             return null;
         }

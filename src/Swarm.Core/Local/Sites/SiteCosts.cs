@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
@@ -37,7 +38,8 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
         SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
         DelegationRules.GetRefusalReason(graph, owner, activity, link.Site)
         ?? KeptData.GetRefusalReason(graph, activity)
-        ?? SiteSupport.GetRefusalReason(link, activity);
+        ?? (link is { HeardMicros: > 0, Offer.Protocol: < ProtocolVersion.Leases }
+            ? "that site runs a release that would drop some of its settings; upgrade all agents there" : null);
 
     /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
     internal string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
@@ -90,10 +92,8 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
     {
         ActivitySpec spec = campaign.Spec(index);
         if (link.State != LinkState.Connected || link.Offer.IsHourUsedUp
-            || DelegationRules.GetRefusalReason(campaign.Graph, campaign.Owner, spec, link.Site) is not null
-            || KeptData.GetRefusalReason(campaign.Graph, spec) is not null
-            || SiteSupport.GetRefusalReason(link, spec) is not null
-            || (isOptional && (!IsPortable(spec, link) || campaign.HasFailedAt(index, link.Holder.Agent)))
+            || GetStayReason(link, campaign.Graph, campaign.Owner, spec) is not null
+            || (isOptional && (!IsPortable(spec) || campaign.HasFailedAt(index, link.Holder.Agent)))
             || SpeedAt(link, campaign.Owner, spec) is not (> 0 and var speed))
         {
             return null;
@@ -144,9 +144,8 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
     }
 
     // Local files, stored credentials and the names of agents mean something else at another site.
-    private static bool IsPortable(ActivitySpec activity, SiteLink link) =>
+    private static bool IsPortable(ActivitySpec activity) =>
         activity.Inputs.Count <= MaxOptionalInputs && activity.Placement.Agent is null
-        && (link.Offer.ContinuesAttempts || SiteSupport.GetLoss(activity) is null)
         && !activity.Inputs.Any(input => input.Ref is DataRef.Uri { IsWeb: false })
         && !activity.Outputs.Any(output => output is DataRef.Uri or DataRef.At);
 

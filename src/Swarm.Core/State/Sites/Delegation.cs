@@ -16,12 +16,6 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
 
     private const int HashLength = 32;
 
-    /// <summary>Whether the site is told which attempt this is, and gets what earlier ones left.</summary>
-    public bool IsContinued { get; init; }
-
-    /// <summary>Whether the site would refuse a lease or a limit on waiting. The link still has that lease.</summary>
-    public bool PredatesLeases { get; init; }
-
     /// <summary>Whether a member of this site could run it.</summary>
     public bool CanRunAtHome { get; init; }
 
@@ -81,8 +75,6 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
         ActivitySpec activity = SiteReferences.SeenFrom(Site, SiteReferences.WithInputs(spec, references)) with
         {
             Options = OptionsOf(spec, references),
-            Lease = PredatesLeases ? null : spec.Lease,
-            WaitLimit = PredatesLeases ? null : spec.WaitLimit,
             After = [],
             Retries = 0,
             RetryPolicy = null,
@@ -100,7 +92,7 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             Declaration = 0,
             IsUnsigned = false,
             Provided = null,
-            Delegated = !IsContinued ? null : new DelegatedAttempt(Order.Activity, Order.Attempt)
+            Delegated = new DelegatedAttempt(Order.Activity, Order.Attempt)
             {
                 IsRepeatable = spec.IsRepeatable,
                 CanRunAtHome = CanRunAtHome,

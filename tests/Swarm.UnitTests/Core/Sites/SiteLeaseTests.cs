@@ -81,19 +81,6 @@ public sealed class SiteLeaseTests
         Assert.Equal(ActivityState.Queued, campaign.Activities[0].State);
     }
 
-    [Fact]
-    public void An_older_site_is_sent_no_lease_and_no_work_with_a_limit_on_waiting()
-    {
-        CampaignRecord campaign = LoseLinkAfter(New, 0, s_work with { Lease = TimeSpan.FromHours(1) });
-        Delegation old = new(campaign.Graph.Id, "hpc", campaign.OrderOf(0, Attempt.First)) { PredatesLeases = true };
-        ActivitySpec limited = s_work with { WaitLimit = TimeSpan.FromHours(1) };
-        SiteLink link = _log.State.Sites.Find("hpc")!;
-
-        Assert.Null(old.ToCampaign(new Dictionary<int, ProvidedOutputs>()).Activities[^1].Lease);
-        Assert.Contains("upgrade that site", SiteSupport.GetRefusalReason(link, limited));
-        Assert.Null(SiteSupport.GetRefusalReason(link with { Offer = link.Offer with { Protocol = New } }, limited));
-    }
-
     private CampaignRecord LoseLinkAfter(int protocol, int minutes, ActivitySpec spec)
     {
         _log.Found("a", protocol);

@@ -97,15 +97,14 @@ public sealed class SettingTableTests
     }
 
     [Fact]
-    public async Task A_site_of_an_older_protocol_still_gets_a_warning_or_a_refusal()
+    public async Task A_site_that_would_drop_settings_gets_no_work()
     {
-        SettingTrial older = new(siteProtocol: 0);
-        Setting checkpoint = SettingTable.Named("Checkpoint/1");
+        SettingTrial older = new(siteProtocol: 19);
 
-        Assert.Contains("upgrade", Assert.Single((await older.DispatchAsync(Place.Site, checkpoint)).Warnings));
-        Assert.False(older.MayLeave((await older.DispatchAsync(Place.Plain, checkpoint)).Graph));
-        await Assert.ThrowsAsync<CampaignInvalidException>(
-            () => older.DispatchAsync(Place.Site, SettingTable.Named("Checkpoint/1 across time limits")));
+        Assert.False(older.MayLeave((await older.DispatchAsync(Place.Plain, null)).Graph));
+        Assert.Contains(
+            "upgrade all agents there",
+            (await Assert.ThrowsAsync<CampaignInvalidException>(() => older.DispatchAsync(Place.Site, null))).Message);
     }
 
     [Fact]

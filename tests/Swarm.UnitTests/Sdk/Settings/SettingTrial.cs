@@ -98,8 +98,7 @@ internal sealed class SettingTrial
             throw new CampaignInvalidException([new CampaignProblem(Subject, problem, "change the campaign")]);
         }
 
-        IReadOnlyList<string> atSite = SiteSettingCheck.Run(graph, CampaignOwner.Local, queries);
-        return (graph, [.. frozen.Warnings, .. s_check.WarningsFor(graph), .. atSite]);
+        return (graph, [.. frozen.Warnings, .. s_check.WarningsFor(graph)]);
     }
 
     /// <summary>The activity as its place runs it. A block is its join and its generator.</summary>
@@ -165,7 +164,7 @@ internal sealed class SettingTrial
         RunOrder order = new(
             new ActivityId(graph.Id, IndexOf(graph, Subject)), Attempt.First, graph,
             new Dictionary<int, ProducedOutput>());
-        Delegation delegation = new(CampaignId.Parse("d"), Site, order) { IsContinued = true };
+        Delegation delegation = new(CampaignId.Parse("d"), Site, order);
         CampaignGraph sent = delegation.ToCampaign(order.Spec.Inputs.Index().Where(one => delegation.Provides(one.Item))
             .ToDictionary(one => one.Index, _ => new ProvidedOutputs(OutputManifest.Empty, null)));
         return CampaignCodec.Decode(CampaignCodec.Encode(sent)).Activities[^1];
