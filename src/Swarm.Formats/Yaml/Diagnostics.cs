@@ -48,7 +48,7 @@ internal sealed class Diagnostics
     /// <param name="kind">Groups warnings whose texts differ; only the first of a kind is shown.</param>
     internal void Warn(Position at, string what, string? kind = null) => Count(_warnings, at, what, kind);
 
-    /// <summary>Records a warning that never becomes an error, because 0.2.0 accepted its cause as strict.</summary>
+    /// <summary>Records a warning that never becomes an error, because the workflow itself is right.</summary>
     internal void Caution(Position at, string what, string? kind = null) => Count(_cautions, at, what, kind);
 
     /// <summary>Records that something was ignored that cannot change a result.</summary>

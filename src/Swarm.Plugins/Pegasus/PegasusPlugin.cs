@@ -28,8 +28,8 @@ internal sealed class PegasusPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
-        activity.Options.Keys.ToArray() is [PegasusConversion.ContextOption or PegasusConversion.PlannerOption
-            or PegasusConversion.SitesOption or PegasusConversion.UploadsOption]
+        activity.Options.Keys.ToArray() is [var only]
+            && only.EndsWith(PegasusConversion.ContextOption, StringComparison.Ordinal)
             ? [] : ["only the importer of Pegasus workflows can write it; use 'swarm campaign run workflow.yml'"];
 
     /// <inheritdoc/>

@@ -78,7 +78,7 @@ internal static class OutputUploads
         };
         return converter with
         {
-            Options = new Dictionary<string, string> { [PegasusConversion.UploadsOption] = inheritance.ToJson() },
+            Options = new Dictionary<string, string> { [PegasusConversion.ContextOption] = inheritance.ToJson() },
         };
     }
 

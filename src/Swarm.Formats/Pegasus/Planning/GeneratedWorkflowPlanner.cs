@@ -100,16 +100,12 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
 
     private string AddConverter(JobLinks links, Inheritance inheritance, string join)
     {
-        CatalogSet catalogs = scope.Catalogs;
-        bool hasTags = catalogs.SiteNames.Any(site => catalogs.ProfilesOf(site).Tags is not null);
-        string option = catalogs.Hosted is not null || hasTags ? PegasusConversion.SitesOption
-            : NeedsPlanner ? PegasusConversion.PlannerOption : PegasusConversion.ContextOption;
         ActivitySpec converter = new()
         {
             Name = context.Activities.Reserve("plan_" + join, links.Job.At),
             Plugin = PegasusConversion.Plugin,
             Arguments = [links.Job.WorkflowFile!],
-            Options = new Dictionary<string, string> { [option] = inheritance.ToJson() },
+            Options = new Dictionary<string, string> { [PegasusConversion.ContextOption] = inheritance.ToJson() },
             Inputs = [.. inheritance.Staged.Select(lfn => inheritance.Inputs[lfn].As(lfn))],
             Outputs = [new DataRef.Relative(PegasusConversion.ResultFile)],
             After = links.After,

@@ -31,7 +31,7 @@ internal sealed record PegasusOptions
     /// <summary>The folder of programs that need no catalog; null for <c>transformations</c>.</summary>
     internal string? TransformationsFolder { get; init; }
 
-    /// <summary>Whether to follow <c>pegasus-plan</c> also where that changes what Swarm 0.2.0 did.</summary>
+    /// <summary>Whether to follow <c>pegasus-plan</c> in its search, inputs, data reuse and batch jobs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FollowsPlanner { get; init; }
 

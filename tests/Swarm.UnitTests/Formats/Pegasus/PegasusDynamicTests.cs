@@ -89,7 +89,7 @@ public sealed class PegasusDynamicTests : IDisposable
     [InlineData("webdavs://far/out", "url:webdavs://far/out")]
     public void Generated_sub_workflows_of_any_depth_upload_their_outputs(string server, string folder)
     {
-        const string Option = "uploads-context";
+        const string Option = "context";
         _folder.Write("sites.yml", $$"""
             pegasus: '5.0'
             sites:

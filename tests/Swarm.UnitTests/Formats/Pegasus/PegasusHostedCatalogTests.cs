@@ -96,7 +96,7 @@ public sealed class PegasusHostedCatalogTests : IDisposable
         ActivitySpec converter = _folder
             .Import("jobs: [{id: w, name: tool, stdout: made.yml}, {id: s, type: pegasusWorkflow, file: made.yml}]")
             .Activities.Single(one => one.Plugin == "pegasus");
-        Inheritance outer = Inheritance.Parse(converter.Options["sites-context"]);
+        Inheritance outer = Inheritance.Parse(converter.Options["context"]);
 
         SubCampaign made = new PegasusImporter(outer.Options, _ => null)
             .ImportGenerated(outer, _folder.PathOf("agent"), CancellationToken.None);
