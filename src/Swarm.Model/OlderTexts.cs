@@ -50,10 +50,6 @@ internal static partial class OlderTexts
         };
     }
 
-    /// <summary>The cause that a keeper has sent or, for 0, the one that its message names.</summary>
-    internal static StatusCause CauseOr(int sent, ErrorCode code, string message) =>
-        sent != 0 ? (StatusCause)sent : CauseOf(code, message, message);
-
     private static StatusFacts OfWarnings(StatusFacts facts, string warnings)
     {
         string[] lines = warnings.Split('\n');

@@ -50,7 +50,7 @@ public sealed class CampaignFile
                 await File.ReadAllBytesAsync(swarm.GraphPath, cancellationToken).ConfigureAwait(false))
             : throw new SwarmException(
                 ErrorCode.CannotStart,
-                $"The 'swarm' on PATH gave no graph of '{_path}'. Name a C# file, and use Swarm 0.4.0 or newer.");
+                $"The 'swarm' on PATH gave no graph of '{_path}'. Name a C# file.");
     }
 
     /// <summary>Runs the campaign to its end on a new private agent, as <c>--local</c> does.</summary>

@@ -94,7 +94,7 @@ internal static class BinaryFields
     internal static ProgramUsage ReadUsage(this BinaryReader reader) =>
         new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
 
-    /// <summary>Ends a message with bytes that may be absent, as in the messages of older releases.</summary>
+    /// <summary>Ends a message with bytes that may be absent.</summary>
     internal static void WriteLast(this BinaryWriter writer, byte[]? bytes)
     {
         if (bytes is not null)

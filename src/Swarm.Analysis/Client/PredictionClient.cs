@@ -22,9 +22,8 @@ public static class PredictionClient
                 cancellationToken);
             foreach (V1.KindPrediction one in reply.Kinds)
             {
-                kinds[new ActivityKind(one.Name, one.Plugin)] = new KindPrediction(
-                    ModelOf(one.TimeSamples, one.Runs, one.MedianMicros, one.HighMicros),
-                    ModelOf(one.MemorySamples, one.Runs, one.MedianMemoryBytes, one.HighMemoryBytes));
+                kinds[new ActivityKind(one.Name, one.Plugin)] =
+                    new KindPrediction(ModelOf(one.TimeSamples), ModelOf(one.MemorySamples));
             }
         }
         while (reply.NextKind > 0);
@@ -32,10 +31,7 @@ public static class PredictionClient
         return new Predictions(kinds, reply.MilliCores, reply.SpeedPermille);
     }
 
-    // An agent before 0.5.0 sends only the median and the 95th percentile, so runs are made up that have those.
-    private static SizeModel? ModelOf(V1.SizeSamples? samples, int runs, long median, long high) => SizeModel.Of(
+    private static SizeModel? ModelOf(V1.SizeSamples? samples) => SizeModel.Of(
         samples?.InputBytes.Zip(samples.Values, samples.IsLowerBound)
-            .Select(one => new SizeModel.Sample(one.First, one.Second, one.Third))
-        ?? Enumerable.Range(0, high > 0 ? runs : 0)
-            .Select(i => new SizeModel.Sample(0, 2 * i < runs ? median : high)));
+            .Select(one => new SizeModel.Sample(one.First, one.Second, one.Third)) ?? []);
 }

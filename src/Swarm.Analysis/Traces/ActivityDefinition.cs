@@ -18,6 +18,6 @@ public sealed record ActivityDefinition(string Name, ActivityKind Kind, IReadOnl
     /// <summary>The run time that its author declared; 0 for none.</summary>
     public long ExpectedMicros { get; init; }
 
-    /// <summary>Whether it is a hook. An agent of 0.2.0 does not say.</summary>
+    /// <summary>Whether it is a hook.</summary>
     public bool IsHook { get; init; }
 }

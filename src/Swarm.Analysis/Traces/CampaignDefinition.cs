@@ -5,7 +5,7 @@ namespace Swarm.Analysis.Traces;
 /// <param name="Steps">Its first steps.</param>
 public sealed record CampaignDefinition(LaunchRecord? Launch, IReadOnlyList<CampaignDefinition.StepDefinition> Steps)
 {
-    /// <summary>What a reader gets who does not own the campaign, or asks an agent of 0.2.0.</summary>
+    /// <summary>What a reader gets who does not own the campaign.</summary>
     public static CampaignDefinition Unknown { get; } = new(null, []);
 
     /// <summary>A step, with the command of its first activity as it was written, and its environments.</summary>

@@ -18,7 +18,7 @@ public sealed record ActivityFilter
     /// <summary>Only completed ones with such outputs; null for all.</summary>
     public OutputScope? Outputs { get; init; }
 
-    /// <summary>Only those with these indices, at most 1,000; empty for all. An older agent adds others.</summary>
+    /// <summary>Only those with these indices, at most 1,000; empty for all.</summary>
     internal IReadOnlyList<int> Indexes { get; init; } = [];
 
     /// <summary>Whether each has its <see cref="ActivitySummary.Layout"/>, also if it has not completed.</summary>

@@ -18,10 +18,10 @@ public sealed record ActivityReport(
     /// <summary>The progress of the current attempt, in one line; may be empty.</summary>
     public string Progress { get; init; } = "";
 
-    /// <summary>The first 200 of its own variables, without secrets; empty from an agent of 0.3.0 or older.</summary>
+    /// <summary>The first 200 of its own variables, without secrets.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Whether it has completed without any file. An agent older than 0.5.0 does not say.</summary>
+    /// <summary>Whether it has completed without any file.</summary>
     internal bool HasNoOutputs { get; init; }
 
     /// <summary>The function that it calls; null for none.</summary>

@@ -39,7 +39,7 @@ public sealed record ActivitySummary(
     /// <summary>The names of its <see cref="StepLogs"/>; set with the <see cref="Layout"/>.</summary>
     internal IReadOnlyList<string> Logs { get; init; } = [];
 
-    /// <summary>Its step, or a pattern of like names such as <c>align-*</c>; empty from an agent of 0.2.0.</summary>
+    /// <summary>Its step, or a pattern of like names such as <c>align-*</c>.</summary>
     public string Step { get; init; } = "";
 
     /// <summary>Its progress, or what it waits for and until when; may be empty.</summary>

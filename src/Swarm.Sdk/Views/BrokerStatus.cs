@@ -11,6 +11,6 @@ namespace Swarm.Sdk.Views;
 public sealed record BrokerStatus(
     string Address, bool IsOwn, string Durability, bool IsConnected, TimeSpan? ClockAhead)
 {
-    /// <summary>The number of agents that keep a copy of the log; 0 for an external broker or an older agent.</summary>
+    /// <summary>The number of agents that keep a copy of the log; 0 for an external broker.</summary>
     public int LogCopies { get; init; }
 }

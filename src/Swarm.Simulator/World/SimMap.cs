@@ -53,9 +53,6 @@ internal sealed class SimMap
     /// <summary>The site of an agent.</summary>
     internal int SiteOf(int agent) => _sites[agent];
 
-    /// <summary>The name of the site of an agent.</summary>
-    internal string SiteName(int agent) => IsWide ? FabricSites.Names[_sites[agent]] : $"rack-{_sites[agent]}";
-
     /// <summary>How long one message takes from one agent to another.</summary>
     internal long LatencyMicros(int from, int to, Rng rng) => Between(_sites[from], _sites[to], rng);
 

@@ -150,12 +150,6 @@ public sealed class EnrolmentWireTests : TlsTestBase
             new HostEnrolmentRequest(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains("one that has an issuer grant", refused.Message, StringComparison.Ordinal);
-
-        string old = (EnrolmentToken.Parse(token) with { Secret = new byte[EnrolmentToken.SecretBytes] }).Text;
-        refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new HostEnrolmentRequest(old, "bob", _swarm.NewState()), TimeProvider.System, Ct));
-
-        Assert.Contains("alice cannot issue certificates", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -69,7 +69,7 @@ internal sealed class HostUsageSurvey(Func<V1.AgentEntry, CancellationToken, Tas
         }
         catch (Exception failure) when (failure is SwarmException || late.IsCancellationRequested)
         {
-            // The agent is unreachable, or too old to measure.
+            // The agent is unreachable.
         }
 
         // One faulty member must not make the reply too large for all.

@@ -62,7 +62,7 @@ internal static class TraceEncoder
         return page;
     }
 
-    /// <summary>Reports are shared, and an agent of 0.2.0 records a failure's message with its secrets.</summary>
+    /// <summary>Reports are shared, and an old log has a failure's message with its secrets.</summary>
     internal static CampaignChange WithoutSecrets(CampaignChange change, CampaignGraph graph)
     {
         if (change is not { Code: not ErrorCode.None, Message.Length: > 0 }

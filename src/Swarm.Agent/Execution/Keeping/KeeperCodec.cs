@@ -5,8 +5,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Keeping;
 
 /// <summary>
-/// The fields of <see cref="KeeperMessage"/>. An upgraded agent talks to the keepers of earlier releases, so a change
-/// needs a new <see cref="Version"/>, and the agent must go on speaking the old ones.
+/// The fields of <see cref="KeeperMessage"/>. An upgraded agent talks to the keepers of the previous release, so a
+/// change needs a new <see cref="Version"/>, and the agent must speak the old one for one more release.
 /// </summary>
 internal static class KeeperCodec
 {
@@ -127,7 +127,7 @@ internal static class KeeperCodec
 
         writer.Write((int)result!.End);
 
-        // A program that did not start has no exit code, so that field has its cause. Keepers of 0.4.0 write 0.
+        // A program that did not start has no exit code, so that field has its cause.
         writer.Write(result.End == ProcessEnd.NotStarted ? (int)result.Cause : result.ExitCode);
         writer.Write(result.OutputTail);
         writer.Write(result.ErrorTail);
@@ -153,7 +153,7 @@ internal static class KeeperCodec
         (string output, string error) = (reader.ReadString(), reader.ReadString());
         return new(end, end == ProcessEnd.NotStarted ? 0 : number, output, error)
         {
-            Cause = end == ProcessEnd.NotStarted ? OlderTexts.CauseOr(number, ErrorCode.CannotStart, error) : default,
+            Cause = end == ProcessEnd.NotStarted ? (StatusCause)number : default,
             Usage = reader.ReadUsage(),
             IsOutputCut = reader.ReadBoolean(),
             FailureMatch = reader.ReadOptional(),

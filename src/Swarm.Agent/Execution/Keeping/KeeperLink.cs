@@ -36,9 +36,6 @@ internal sealed class KeeperLink : IDisposable
 
     internal Task Closed => _closed.Task;
 
-    /// <summary>Whether it answers <see cref="KeeperMessage.Samples"/>, which a keeper of 0.4.0 ignores.</summary>
-    internal bool HasSamples { get; private set; }
-
     /// <summary>Whether anything but its first user holds it.</summary>
     internal bool IsShared => Volatile.Read(ref _users) > 1;
 
@@ -90,9 +87,7 @@ internal sealed class KeeperLink : IDisposable
     {
         if (_channel.Receive(out _, out _) is { } hello && hello.ReadInt32() == KeeperCodec.Version)
         {
-            KeptGroup[] groups = hello.ReadList(() => new KeptGroup(this, hello.ReadSettings(), hello.ReadStatus()));
-            HasSamples = hello.ReadLast() is [>= (byte)KeeperMessage.Samples, ..];
-            _greeted.SetResult(groups);
+            _greeted.SetResult(hello.ReadList(() => new KeptGroup(this, hello.ReadSettings(), hello.ReadStatus())));
             while (_channel.Receive(out _, out long call) is { } reply)
             {
                 Action<BinaryReader?>? onReply;

@@ -70,7 +70,6 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
                     writer.WriteSettings(group.Programs.Settings);
                     writer.WriteStatus(group.Programs.Status);
                 });
-                writer.WriteLast([(byte)KeeperMessage.Samples]);
             });
         }
 

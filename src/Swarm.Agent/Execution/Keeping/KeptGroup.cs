@@ -52,11 +52,6 @@ internal sealed class KeptGroup : IProgramGroup
 
     public Task<UsageSample[]> ReadSamplesAsync()
     {
-        if (!_link.HasSamples)
-        {
-            return Task.FromResult<UsageSample[]>([]);
-        }
-
         // Readers share an unanswered call, so that calls do not pile up at a frozen keeper.
         TaskCompletionSource<UsageSample[]> next = new(TaskCreationOptions.RunContinuationsAsynchronously);
         if (Interlocked.CompareExchange(ref _samples, next, null) is { } unanswered)

@@ -18,7 +18,7 @@ namespace Swarm.Agent.Peers.Enrolment;
 
 /// <summary>
 /// Requests a certificate from an agent. Before any credential is sent, the server must prove that it knows the
-/// token or the secret. With a token of an older release, it only has to chain to the token's CA.
+/// token or the secret.
 /// </summary>
 internal sealed class EnrolmentClient : IDisposable
 {
@@ -61,18 +61,9 @@ internal sealed class EnrolmentClient : IDisposable
         {
             await RequireAuthorityAsync(token, cancellationToken);
             TokenProof proof = new(Digest.Of(token.Secret.Span));
-            try
-            {
-                HelloReply reply = await _client.HelloAsync(
-                    new HelloRequest { TokenId = ByteString.CopyFrom(proof.Id) }, WithDeadline(cancellationToken));
-                return proof.Accepts(reply.ProofB.Span, _validator.Fingerprint);
-            }
-            catch (RpcException old) when (old.StatusCode == StatusCode.FailedPrecondition)
-            {
-                throw Refuse(
-                    $"the agent at {_endpoint} is older than 0.4.0, and cannot prove who issued the token: upgrade "
-                    + "and restart it, or use a token of its release without --address");
-            }
+            HelloReply reply = await _client.HelloAsync(
+                new HelloRequest { TokenId = ByteString.CopyFrom(proof.Id) }, WithDeadline(cancellationToken));
+            return proof.Accepts(reply.ProofB.Span, _validator.Fingerprint);
         });
 
     /// <summary>Enrols with a token.</summary>
@@ -83,11 +74,7 @@ internal sealed class EnrolmentClient : IDisposable
         EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
         TranslateErrorsAsync(async () =>
         {
-            if (!token.RequiresProof)
-            {
-                await RequireAuthorityAsync(token, cancellationToken);
-            }
-            else if (!await IsIssuerAsync(token, cancellationToken))
+            if (!await IsIssuerAsync(token, cancellationToken))
             {
                 throw Refuse(
                     $"the token has expired, or the agent at {_endpoint} did not issue it: ask for a new one ('swarm "

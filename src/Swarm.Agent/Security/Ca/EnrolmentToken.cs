@@ -28,10 +28,7 @@ internal sealed record EnrolmentToken(
     /// <summary>Whether the issuer is a local directory.</summary>
     internal bool IsFolder => Place.StartsWith('/');
 
-    /// <summary>Whether its issuer can give a <see cref="TokenProof"/>, which those before 0.4.0 cannot.</summary>
-    internal bool RequiresProof => Secret.Span.StartsWith(ProofMark);
-
-    // The mark is part of the secret, so that older releases still read the token.
+    // A joiner of the previous release asks for a TokenProof only if the secret starts with this.
     private static ReadOnlySpan<byte> ProofMark => "prf"u8;
 
     /// <summary>The encoded token.</summary>
@@ -49,7 +46,7 @@ internal sealed record EnrolmentToken(
         }
     }
 
-    /// <summary>A secret of 104 random bits, for a token that <see cref="RequiresProof"/>.</summary>
+    /// <summary>A secret of 104 random bits.</summary>
     internal static byte[] NewSecret() => SecretOf(RandomBytes.New(SecretBytes));
 
     /// <summary>The same from given random bytes.</summary>
