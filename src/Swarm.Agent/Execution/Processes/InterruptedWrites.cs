@@ -21,16 +21,10 @@ internal sealed class InterruptedWrites(string? workspace)
     /// <summary>Notes the files that are still open when the grace period is over.</summary>
     internal void BeforeKill() => _killed.UnionWith(FindOpen());
 
-    /// <summary>Records the unfinished files.</summary>
-    /// <param name="hasDiedOfSignal">
-    /// Whether the first process did not handle SIGTERM. A child that did has written to its file since.
-    /// </param>
-    internal void Record(bool hasDiedOfSignal)
+    /// <summary>Records the unfinished files. A writer that has handled SIGTERM has written to its file since.</summary>
+    internal void Record()
     {
-        _killed.UnionWith(
-            from file in _terminated
-            where hasDiedOfSignal && WriteTimeOf(file.Name) == file.WrittenNanos
-            select file.Name);
+        _killed.UnionWith(from file in _terminated where WriteTimeOf(file.Name) == file.WrittenNanos select file.Name);
         if (workspace is not null)
         {
             UnfinishedWrites.Record(workspace, _killed);

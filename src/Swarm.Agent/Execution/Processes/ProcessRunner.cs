@@ -347,8 +347,8 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
         }
 
         child.Kill();
-        ProgramExit exit = await child.Ended;
-        writes.Record(JobSignals.HasEnded(exit.Signal == 0 ? null : exit.Signal, exit.Code));
+        await child.Ended;
+        writes.Record();
 
         bool HasLiveMember() => !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid);
     }
