@@ -12,7 +12,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
     private const int Permissions = 0x1ff;
 
     private readonly SavedFiles _files = new() { AreLeftovers = true };
-    private readonly HashSet<string> _attempts = [];
+    private readonly HashSet<string> _activities = [];
 
     /// <inheritdoc cref="SavedFiles.Warnings"/>
     internal IEnumerable<string> Warnings => _files.Warnings;
@@ -68,12 +68,16 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
         }
     }
 
-    // An attempt that has been followed by another had the activity's own folder before.
+    private static string ActivityOf(string attempt) => attempt.Split(Leftovers.AttemptInfix)[0];
+
+    // The folders of an activity's other attempts may be from before a retry, or from another run.
     private Task SetEarlierAsideAsync(CancellationToken cancellationToken)
     {
         ResultFolder files = new(folder, "");
-        IEnumerable<string> others = _attempts.Union(_attempts.Select(name => name.Split(Leftovers.AttemptInfix)[0]))
-            .SelectMany(files.FilesAt).Except(ResultRecord.Peek(folder).Select(result => result.Path));
+        IEnumerable<string> others = (Saved.Count == 0 ? [] : new DirectoryInfo(folder).GetDirectories())
+            .Where(attempt => _activities.Contains(ActivityOf(attempt.Name)))
+            .SelectMany(attempt => files.FilesAt(attempt.Name))
+            .Except(ResultRecord.Peek(folder).Select(result => result.Path));
         return _files.SetAsideAsync([.. others.Select(files.PathOf).Except(Saved)], cancellationToken);
     }
 
@@ -86,7 +90,7 @@ internal sealed class LeftoverDownload(SwarmClient client, string folder)
             return null;
         }
 
-        _attempts.Add(chunk.Activity);
+        _activities.Add(ActivityOf(chunk.Activity));
         string target = Path.GetFullPath(Path.Combine(folder, path));
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
         FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
