@@ -68,7 +68,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client, Op
             : [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
         marks = urls is null ? marks : [.. marks.Select(mark => urls.Resolve(mark, null))];
         activities = new KeptReads(before?.Settings.KeptAtSite ?? marks, folder)
-            .Guard(activities, campaign.Sheets, open?.KeptRead, _problems);
+            .Guard(id, activities, campaign.Sheets, open?.KeptRead, _problems);
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
         files = before is null ? files : [.. files.IntersectBy(graph.LatestFiles, file => file.Carried)];
         FrozenCampaign frozen = new(graph, before is null ? CampaignBytes.Encode(graph) : default, files)

@@ -11,7 +11,7 @@ internal static class DelegationRules
         CampaignGraph graph, CampaignOwner owner, ActivitySpec activity, string site) =>
         owner.Site is not null ? "work that another site delegated is not passed on"
         : graph.Settings.StaysAtSite ? "its campaign stays at this site"
-        : activity.StaysAtSite || activity.Steers is not null ? "it stays at this site"
+        : activity.Steers is not null ? "it stays at this site"
         : activity is not { StartsOnce: false, Pause: null } ? "only this site's log decides when it may start"
         : activity.Automatic != AutomaticLimits.None ? "its automatic limits follow the runs at this site"
         : activity.Copies > 1 ? "the copies of its outputs are made only at this site"
@@ -22,6 +22,9 @@ internal static class DelegationRules
             ? $"it reads '{Printable.Of($"{folder.Ref}", 100)}', a folder of the agent that runs it"
         : graph.Settings.KeptAtSite.FirstOrDefault(data => Touches(activity, data)) is { } kept
             ? $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site"
+        : activity.StaysAtSite
+            ? "it stays at this site, by StayAtSite() or because its program may have read kept data; if it holds "
+                + $"none, add .On(\"site:{site}\")"
         : null;
 
     /// <summary>The agents of a site that would run an activity, or whose pilots would, by its last summary.</summary>

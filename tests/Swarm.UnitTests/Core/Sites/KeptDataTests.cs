@@ -215,6 +215,8 @@ public sealed class KeptDataTests
 
             Assert.Equal([true, false], frozen.Graph.Activities.Select(activity => activity.StaysAtSite));
             Assert.Empty(frozen.Warnings);
+            _campaign.KeepAtSite("scope://raw").Noop("unplaced");
+            Assert.True((await _campaign.FreezeAsync(default)).Graph.Activities[0].StaysAtSite);
             campaign.ReadSheet("raw/cohort.csv");
             Assert.Contains(
                 "cohort.csv', which is kept",
