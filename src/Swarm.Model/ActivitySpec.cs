@@ -183,6 +183,12 @@ public sealed record ActivitySpec
     /// <summary>A hash by which the program of an open campaign knows it when it runs again; 0 for none.</summary>
     internal long Declaration { get; init; }
 
+    /// <summary>Its program had seen no change from this number on when it added it; 0 if that is not known.</summary>
+    internal long Horizon { get; init; }
+
+    /// <summary>The steps whose ends its program has got since it added the activity before, in that order.</summary>
+    internal IReadOnlyList<AwaitedStep> Awaited { get; init; } = [];
+
     /// <summary>If it runs its campaign's program, what that may add; else null.</summary>
     internal ProgramBounds? Steers { get; init; }
 

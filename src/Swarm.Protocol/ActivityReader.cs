@@ -81,6 +81,9 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         IsForced = wire.Forced,
         Append = wire.Append,
         Declaration = wire.Declaration,
+        Horizon = wire.Horizon,
+        Awaited = wire.Awaited.Count == 0
+            ? Array.Empty<AwaitedStep>() : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],
         Steers = ExpansionCodec.Read(wire.Steers),
         IsUnsigned = wire.Unsigned,
     };

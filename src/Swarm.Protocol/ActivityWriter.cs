@@ -59,6 +59,7 @@ internal static class ActivityWriter
             Forced = activity.IsForced,
             Append = activity.Append,
             Declaration = activity.Declaration,
+            Horizon = activity.Horizon,
             Steers = ExpansionCodec.Write(activity.Steers),
             Unsigned = activity.IsUnsigned,
         };
@@ -69,6 +70,8 @@ internal static class ActivityWriter
         wire.Inputs.AddRange(activity.Inputs.Select(Write));
         wire.Outputs.AddRange(activity.Outputs.Select(TextOf));
         wire.After.AddRange(activity.After);
+        wire.Awaited.AddRange(
+            activity.Awaited.Select(one => new V1.AwaitedStep { Activity = one.Activity, ForEffect = one.IsForEffect }));
         wire.Limits.AddRange(
             activity.Limits.Select(limit => new V1.ConcurrencyLimit { Name = limit.Name, Max = limit.Max }));
         wire.OptionalOutputs.AddRange(activity.OptionalOutputs.Select(TextOf));

@@ -215,6 +215,9 @@ public static class ProtocolVersion
     /// <summary>A snapshot rewrites a pack of the archive without the campaigns that have left it.</summary>
     public const int RewrittenPacks = 25;
 
+    /// <summary>A step records what its program had seen and awaited, and a resume follows those awaits.</summary>
+    public const int SeenResults = 25;
+
     /// <summary>Workers also run Snakemake, CWL, Dask and Parsl.</summary>
     public const int WorkerEngines = 25;
 

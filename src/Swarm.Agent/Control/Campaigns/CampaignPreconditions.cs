@@ -24,6 +24,12 @@ internal static class CampaignPreconditions
             throw NeedsUpgrade(reading, "keeping results at the site");
         }
 
+        if (reading.Protocol < ProtocolVersion.SeenResults
+            && graph.Latest.Any(activity => activity is not { Horizon: 0, Awaited.Count: 0 }))
+        {
+            throw NeedsUpgrade(reading, "recording what a program has seen");
+        }
+
         RequireKeepers(graph, owner, reading);
         WatchedFolderCheck.Require(graph, owner, reading);
         if (graph.Settings.ResumeFrom is { } id)

@@ -3,6 +3,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -71,6 +72,7 @@ internal sealed class ProgramRequestHandler(
     internal async IAsyncEnumerable<V1.ProgramPage> ReadAsync(
         V1.ProgramRequest request, CampaignOwner caller, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        bool keepsSeen = false;
         (CampaignGraph graph, CampaignHeader header, (CampaignGraph, long)[] resumed) = await reader.QueryAsync(
             (core, _) =>
             {
@@ -80,6 +82,7 @@ internal sealed class ProgramRequestHandler(
                         ? CampaignSelector.Campaign(core.Queries, id.Text)
                         : throw new SwarmException(ErrorCode.UnknownCampaign, "there is no campaign with this id");
                 CampaignAccess.Require(caller, found, "continue it");
+                keepsSeen = core.Queries.Protocol >= ProtocolVersion.SeenResults;
                 return (found.Graph, found.Header, EarlierEnds.ResumedBy(core.Queries, found));
             },
             cancellationToken);
@@ -91,6 +94,7 @@ internal sealed class ProgramRequestHandler(
             InSwarm = header.Program.IsInSwarm,
             Name = graph.Name,
             LastChange = header.LastChange,
+            KeepsSeen = keepsSeen,
         };
         if (request.OnlyState)
         {
@@ -103,6 +107,7 @@ internal sealed class ProgramRequestHandler(
             {
                 Steps = { steps.Select(step => step.Name) },
                 Declarations = { steps.Select(step => step.Declaration) },
+                Horizons = { steps.Select(step => step.Horizon) },
             };
         }
 

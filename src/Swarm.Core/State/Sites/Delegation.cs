@@ -90,6 +90,8 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             GeneratedBy = null,
             Append = 0,
             Declaration = 0,
+            Horizon = 0,
+            Awaited = [],
             IsUnsigned = false,
             Provided = null,
             Delegated = new DelegatedAttempt(Order.Activity, Order.Attempt)
