@@ -23,8 +23,8 @@ internal static partial class CompilerHints
     private const string Lines = "a script of several lines, or with double quotes, needs a raw string: \"\"\" at the "
         + "end of a line, then the script, then \"\"\" on a line of its own and indented no further than the script";
 
-    private const string Await = "only a future can be awaited. For another step, write 'await step.WaitAsync()'; for "
-        + "one of its outputs, 'await step.Output[\"NAME\"].ReadTextAsync()'";
+    private const string Await = "for an output, write 'await step.Output[\"NAME\"].ReadTextAsync()'; for a step in "
+        + "a project, 'await step.WaitAsync()'";
 
     /// <summary>The hints for the output of a build, each once.</summary>
     /// <param name="output">The output.</param>

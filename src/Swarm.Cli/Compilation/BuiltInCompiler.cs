@@ -83,15 +83,16 @@ internal static class BuiltInCompiler
             cancellationToken: cancellationToken);
         return new CompilerOutput(
             result.Success ? image.ToArray() : null,
-            Format(result.Diagnostics.Where(one => !IsAboutUnusedFuture(one, compilation))));
+            Format(result.Diagnostics.Where(one => !IsAboutUnusedStep(one, compilation))));
     }
 
-    // A step runs whether or not its future is used, and the advice to await it before the dispatch would be wrong.
-    private static bool IsAboutUnusedFuture(Diagnostic diagnostic, CSharpCompilation compilation) =>
+    // A step runs whether or not it is awaited, and the advice to await it before the dispatch would be wrong.
+    private static bool IsAboutUnusedStep(Diagnostic diagnostic, CSharpCompilation compilation) =>
         diagnostic is { Id: "CS4014", Location: { SourceTree: { } tree } place }
         && compilation.GetSemanticModel(tree)
             .GetTypeInfo(tree.GetRoot().FindNode(place.SourceSpan, getInnermostNodeForTie: true))
-            .Type?.BaseType?.ToDisplayString() == "Swarm.Sdk.Future";
+            .Type is { } type
+        && (type.ToDisplayString() == "Swarm.Sdk.Activity" || type.BaseType?.ToDisplayString() == "Swarm.Sdk.Future");
 
     private static SourceText? Decode(CSharpSource source)
     {
@@ -153,6 +154,7 @@ internal static class BuiltInCompiler
             global using System.Net.Http;
             global using System.Threading;
             global using System.Threading.Tasks;
+            global using Swarm.Sdk.Awaiting;
             [assembly: System.Diagnostics.Debuggable(
                 System.Diagnostics.DebuggableAttribute.DebuggingModes.IgnoreSymbolStoreSequencePoints)]
             [assembly: System.Reflection.AssemblyCompany({title})]
