@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Swarm.Sdk.Steering;
 
 namespace Swarm.Sdk;
@@ -13,14 +14,22 @@ public sealed partial class Activity
     /// <exception cref="StepException">It has failed or was canceled, or so has one that it depends on.</exception>
     /// <exception cref="SwarmException">The steps are invalid, or no agent is reachable.</exception>
     public Task WaitAsync(CancellationToken cancellationToken = default) =>
-        StepReader.WaitAsync(this, StepReader.Wanted.End, _ => Task.FromResult(true), cancellationToken);
+        StepReader.WaitAsync(this, Wanted.End, _ => Task.FromResult(true), cancellationToken);
 
     /// <summary>
     /// Cancels it unless it has ended, and skips the steps that depend on it. The campaign can still complete.
     /// </summary>
     /// <exception cref="SwarmException">The steps so far are invalid, or the campaign was dispatched.</exception>
-    public void Cancel() => (Campaign.OpenFor(Name) is { IsClosed: false } open ? open : throw new SwarmException(
-        ErrorCode.CampaignInvalid,
-        $"'{Printable.Of(Name, 60)}' cannot be canceled like this after DispatchAsync(). Remove that call, or use "
-        + "SwarmClient.CancelActivitiesAsync.")).Cancel(this);
+    public void Cancel()
+    {
+        if (Campaign.IsDispatched)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(Name, 60)}' cannot be canceled like this after DispatchAsync(). Remove that call, or "
+                + "use SwarmClient.CancelActivitiesAsync.");
+        }
+
+        Campaign.WhenOpen(Name, open => open.Cancel(this), ExceptionDispatchInfo.Throw);
+    }
 }

@@ -21,11 +21,20 @@ public sealed partial class Campaign
     /// <summary>Guards its steps, since the async methods of a program may go on in any thread.</summary>
     internal Lock Gate { get; } = new();
 
+    /// <summary>Runs its program once that awaits a step.</summary>
+    internal ProgramScheduler Scheduler { get; }
+
     /// <summary>The steps that an open campaign has not sent yet. Those of any other are all of them.</summary>
     internal IReadOnlyList<Activity> Unsent => _sent == 0 ? _activities : _activities[_sent..];
 
     /// <summary>Whether its program has awaited a step without dispatching it.</summary>
     internal bool IsOpening { get; private set; }
+
+    /// <summary>Whether it was dispatched whole.</summary>
+    internal bool IsWhole => !IsOpening && LatestRun is not null;
+
+    /// <summary>Whether it was dispatched whole, or has been closed.</summary>
+    internal bool IsDispatched => IsWhole || _open?.IsClosed == true;
 
     /// <summary>The id that <see cref="Authoring.LaterCampaigns"/> has given it; null for none.</summary>
     internal string? LaterId { get; set; }
@@ -33,42 +42,52 @@ public sealed partial class Campaign
     /// <summary>The client through which it opens; null for the default one.</summary>
     internal SwarmClient? Client { get; init; }
 
+    private bool IsToClose => IsOpening || HostedProgram.IsRunning;
+
     internal static SwarmException AddedTooLate(string step) => new(
         ErrorCode.UnknownActivity,
         $"'{Printable.Of(step, 60)}' is not in the dispatched campaign. Do not leave it out with --until. To add "
         + "steps while the campaign runs, await them without calling DispatchAsync().");
 
-    /// <summary>The campaign as an open one, which this makes it; null if it was dispatched whole.</summary>
+    /// <summary>Opens the campaign unless it is open, and uses it when no other thread is defining a step.</summary>
     /// <param name="step">The step that the program needs that for.</param>
-    /// <exception cref="SwarmException">It cannot be opened.</exception>
-    internal OpenCampaign? OpenFor(string step)
+    /// <param name="use">Sends the steps so far.</param>
+    /// <param name="refuse">Receives the reason if that fails.</param>
+    internal void WhenOpen(string step, Action<OpenCampaign> use, Action<Exception> refuse)
     {
         if (Parent is not null)
         {
-            throw new SwarmException(
+            refuse(new SwarmException(
                 ErrorCode.CampaignInvalid,
                 $"'{Printable.Of(step, 60)}' cannot be awaited. It is in the body of a block; await the block's "
-                + "output, or write the loop in C#.");
+                + "output, or write the loop in C#."));
+            return;
         }
 
-        lock (Gate)
+        IsOpening = true;
+        ProgramTurn.Join(Scheduler);
+        Scheduler.Send(Gate, () =>
         {
-            _failedOpening?.Throw();
-            if (_open is null && LatestRun is null)
+            try
             {
-                Functions.Graph.NestedSteps.RefuseInFunctionHost();
-                IsOpening = true;
-                _open = Open();
-                LatestRun = _open.Run;
-            }
+                _failedOpening?.Throw();
+                if (_open is null)
+                {
+                    Functions.Graph.NestedSteps.RefuseInFunctionHost();
+                    _open = Open();
+                    LatestRun = _open.Run;
+                }
 
-            return _open;
-        }
+                use(_open);
+            }
+            catch (Exception failure)
+            {
+                refuse(failure);
+            }
+        });
     }
 
     internal void MarkSent() => _sent = _activities.Count;
-
-    private OpenCampaign? ToClose() => HostedProgram.IsRunning || IsOpening ? OpenFor(Name) : null;
 
     private OpenCampaign Open()
     {
@@ -85,9 +104,26 @@ public sealed partial class Campaign
         }
     }
 
-    private static async Task<CampaignRun> CloseAsync(OpenCampaign open, CancellationToken cancellationToken)
+    private async Task<CampaignRun> CloseAsync(CancellationToken cancellationToken)
     {
-        await open.CloseAsync(null, null).WaitAsync(cancellationToken).ConfigureAwait(false);
-        return open.Run;
+        // The steps that the program's remaining work waits for may depend on one that has not been sent.
+        await UseAsync(open => open.SendNewSteps()).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Scheduler.DrainAsync(countsVoids: false).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _open!.CloseAsync(null, null).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return _open.Run;
+    }
+
+    private Task UseAsync(Action<OpenCampaign> use)
+    {
+        TaskCompletionSource used = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        WhenOpen(
+            Name,
+            open =>
+            {
+                use(open);
+                used.SetResult();
+            },
+            used.SetException);
+        return used.Task;
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Steering;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk;
@@ -34,7 +35,8 @@ public sealed partial class Campaign
         Id = id;
         File = file;
         UnhandledExceptionReporter.Install();
-        Steering.ProgramTurn.MarkCaller();
+        Scheduler = ProgramTurn.Join(ProgramScheduler.OfProcess ?? new(ownsProcess: false));
+        ProgramExit.WatchMainThread();
     }
 
     /// <summary>The campaign's name.</summary>
@@ -159,7 +161,8 @@ public sealed partial class Campaign
 
     /// <summary>
     /// Submits the campaign and returns once it is durable. It uses the agent in <c>SWARM_AGENT</c>, or else the first
-    /// local agent. It takes no steps afterwards. If the program has awaited a step before, this only closes it.
+    /// local agent. It takes no steps afterwards. If the program has awaited a step before, this closes it once the
+    /// program waits for no step any more.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting for the response; it is safe to retry with the same id.</param>
     /// <exception cref="CampaignInvalidException">
@@ -170,9 +173,9 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
-        if (ToClose() is { } open)
+        if (IsToClose)
         {
-            return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
+            return await CloseAsync(cancellationToken).ConfigureAwait(false);
         }
 
         FrozenCampaign frozen = await FreezeAsync(null, cancellationToken).ConfigureAwait(false);
@@ -205,9 +208,9 @@ public sealed partial class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
-        if (ToClose() is { } open)
+        if (IsToClose)
         {
-            return await CloseAsync(open, cancellationToken).ConfigureAwait(false);
+            return await CloseAsync(cancellationToken).ConfigureAwait(false);
         }
 
         FrozenCampaign frozen = await FreezeAsync(client, cancellationToken).ConfigureAwait(false);
@@ -282,6 +285,7 @@ public sealed partial class Campaign
     internal Activity Add(ActivityDraft draft)
     {
         Activity activity = new(this, draft);
+        Scheduler.TakeFloor();
         lock (Gate)
         {
             _activities.Add(activity);

@@ -2,19 +2,33 @@ namespace Swarm.Sdk;
 
 /// <summary>An awaited step did not complete: it, or one before it, has failed or was canceled.</summary>
 /// <remarks>
-/// A failure counts as handled once the program has caught it or has read its task's <c>Exception</c>. Checking
-/// <c>IsFaulted</c> is not enough.
+/// A failure counts as handled once the program has caught this very exception, or has read its <c>Message</c> or
+/// another of its properties. Checking <c>IsFaulted</c> is not enough, and <c>WhenAll</c> throws only the first.
 /// </remarks>
 public class StepException : SwarmException
 {
+    private readonly int? _exitCode;
+
     internal StepException(ErrorCode code, string message, string activity, StatusFacts cause, Exception? inner = null)
-        : base(code, message, inner) => (Activity, ExitCode) = (activity, cause.ExitCode);
+        : base(code, message, inner) => (Cause, _exitCode) = (activity, cause.ExitCode);
 
     /// <summary>The name of the activity that failed or was canceled.</summary>
-    public string Activity { get; }
+    public string Activity => Read(Cause);
 
     /// <summary>The exit code of that activity's program; null if it has none.</summary>
-    public int? ExitCode { get; }
+    public int? ExitCode => Read(_exitCode);
+
+    /// <summary>Which activity failed, and why.</summary>
+    public override string Message => Read(base.Message);
+
+    /// <summary>The same as <see cref="Activity"/>, without counting as read.</summary>
+    internal string Cause { get; }
+
+    /// <summary>Whether the program has read one of its properties.</summary>
+    internal bool WasRead { get; private set; }
+
+    /// <summary>The last exception that was thrown with it inside; null for none.</summary>
+    internal AggregateException? Wrapper { get; set; }
 
     /// <summary>The one that an exception is, or wraps; null for none.</summary>
     internal static StepException? In(Exception? thrown) =>
@@ -35,5 +49,11 @@ public class StepException : SwarmException
         ErrorCode code = cause.State == ActivityState.Failed ? cause.Code : ErrorCode.Canceled;
         return isOfFunction ? new FunctionException(code, message, cause.Name, cause.Facts)
             : new StepException(code, message, cause.Name, cause.Facts);
+    }
+
+    private T Read<T>(T property)
+    {
+        WasRead = true;
+        return property;
     }
 }

@@ -75,11 +75,10 @@ internal static partial class ProgramHost
         bool takesArguments = main.GetParameters().Length > 0;
         if (main.ReturnType == typeof(int))
         {
-            return takesArguments
+            Environment.ExitCode = takesArguments
                 ? main.CreateDelegate<Func<string[], int>>()(arguments) : main.CreateDelegate<Func<int>>()();
         }
-
-        if (takesArguments)
+        else if (takesArguments)
         {
             main.CreateDelegate<Action<string[]>>()(arguments);
         }
@@ -88,6 +87,7 @@ internal static partial class ProgramHost
             main.CreateDelegate<Action>()();
         }
 
+        ProgramExit.AwaitWork();
         return Environment.ExitCode;
     }
 

@@ -37,7 +37,7 @@ internal static class UnhandledExceptionReporter
         {
             string?[] lines = [error?.Message ?? $"{args.ExceptionObject}", obstacle?.Message ?? RemedyFor(error)];
             Array.ForEach([.. lines.OfType<string>().Distinct()], Console.Error.WriteLine);
-            Environment.Exit((obstacle ?? error) is { } known ? ExitCode.Of(known) : ExitCode.Failed);
+            Steering.ProgramExit.Exit((obstacle ?? error) is { } known ? ExitCode.Of(known) : ExitCode.Failed);
         }
     }
 

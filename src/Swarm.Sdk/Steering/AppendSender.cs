@@ -26,6 +26,7 @@ internal sealed class AppendSender
     private CampaignAppend _last;
     private CampaignAppend? _closing;
     private bool _mustTakeOver;
+    private bool _keepsSeen;
 
     /// <param name="client">The connection.</param>
     /// <param name="last">The campaign, the number of its last append, and this run's number as a writer.</param>
@@ -92,6 +93,8 @@ internal sealed class AppendSender
         TaskCompletionSource? stored = null;
         try
         {
+            _keepsSeen = (await _client.PersistAsync(token => _client.ReadAsync(true, token), cancellationToken)
+                .ConfigureAwait(false))?.KeepsSeen == true;
             while (_last.State == ProgramState.Running)
             {
                 bool isSilent = !await WakesAsync(cancellationToken).ConfigureAwait(false);
@@ -120,6 +123,9 @@ internal sealed class AppendSender
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private ActivitySpec[] Storable(ActivitySpec[] steps) =>
+        _keepsSeen ? steps : Array.ConvertAll(steps, step => step with { Horizon = 0, Awaited = [] });
+
     private async Task<bool> WakesAsync(CancellationToken cancellationToken)
     {
         Task wake = Volatile.Read(ref _wake).Task;
@@ -145,7 +151,7 @@ internal sealed class AppendSender
             {
                 Number = _last.Number + 1,
                 Files = Drain(_files),
-                Activities = isFree && _closing?.State != ProgramState.Failed ? Drain(_steps) : [],
+                Activities = isFree && _closing?.State != ProgramState.Failed ? Storable(Drain(_steps)) : [],
                 Canceled = isFree ? Drain(_canceled) : [],
                 Handled = _closing?.Handled ?? (isFree ? Drain(_handled) : []),
             };

@@ -1,265 +1,192 @@
 namespace Swarm.Sdk.Steering;
 
 /// <summary>
-/// Completes the program's tasks in the order of the log, one at a time, and each only while the program waits for it.
-/// A replay, in which all have ended at once, therefore shows the program what the first run did.
+/// Completes the program's tasks in the order of the log, one at a time, whether or not anything awaits them. In a
+/// replay it shows the program no result that the earlier run had not seen when it added the next step.
 /// </summary>
-/// <remarks>
-/// The program goes on inside a delivery, so its async methods do not run at the same time. When it runs on another
-/// thread, as it does at its start, deliveries wait for the end of that <see cref="ProgramTurn"/>.
-/// </remarks>
-internal sealed class Deliveries : IDisposable
+/// <param name="scheduler">Asks for them.</param>
+/// <param name="replay">Knows the next step.</param>
+/// <param name="stop">Is told why the program cannot go on, before the program is.</param>
+internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Action<Exception> stop) : IProgramInput
 {
-    private const int StackBytes = 8 << 20;
     private const int MaxPrefetched = 16;
 
-    // Nothing tells when the program begins to wait for a task.
-    private static readonly TimeSpan s_longestPoll = TimeSpan.FromMilliseconds(32);
+    private static readonly Comparer<Waiter> s_order =
+        Comparer<Waiter>.Create((one, other) => one.Order.CompareTo(other.Order));
 
-    // A program on another thread may be in the middle of a WhenAny, and about to wait for an earlier task too.
-    private static readonly TimeSpan s_settleTime = TimeSpan.FromMilliseconds(20);
+    private readonly Lock _lock = new();
+    private readonly SortedSet<Waiter> _due = new(s_order);
 
-    // A program that waits for no task may be polling them.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    // The undecided waits that have their place in the order of a resumed campaign.
+    private readonly SortedSet<(long Place, long Wait)> _placed = [];
 
-    private static readonly TimeSpan s_blockedTime = TimeSpan.FromMilliseconds(100);
+    // What the program has got: ever, and since it last added steps.
+    private readonly HashSet<(string Step, Wanted Wanted)> _got = [];
+    private readonly OrderedDictionary<string, bool> _isForEffect = [];
+    private int _awaited;
+    private volatile bool _isClosed;
+    private bool _isStopped;
 
-    private readonly object _gate = new();
-    private readonly TimeProvider _time;
-    private readonly ITimer _rescue;
-    private readonly Action<Exception> _onUnreadable;
-    private readonly HashSet<Waiter> _open = [];
+    // How many new steps the program had added at the last delivery; null once it has been at rest since.
+    private int? _newSteps = 0;
 
-    // The open ones that have their place already.
-    private readonly SortedDictionary<(long Place, long Wait), Waiter> _placed = [];
-    private readonly Dictionary<ProgramTurn, (long LastWait, long? BlockedSince)> _turns = [];
-    private readonly SortedSet<Waiter> _due =
-        new(Comparer<Waiter>.Create((one, other) => one.Order.CompareTo(other.Order)));
+    /// <summary>The number of the latest event that the program has seen.</summary>
+    internal long Seen { get; private set; }
 
-    private Thread _pump;
-    private (bool IsBusy, bool IsInProgram, long Since) _state;
-    private bool _isDisposed;
-    private int _ownWaits;
+    public bool IsAwaited => Volatile.Read(ref _awaited) > 0;
 
-    /// <param name="time">The clock.</param>
-    /// <param name="onUnreadable">Is told of a result that cannot be read, before the program is.</param>
-    internal Deliveries(TimeProvider time, Action<Exception> onUnreadable)
+    public bool IsOver => _isClosed && !IsAwaited;
+
+    internal void Close()
     {
-        (_time, _onUnreadable, _state) = (time, onUnreadable, (false, false, time.GetTimestamp()));
-        lock (_gate)
-        {
-            _pump = StartPump();
-        }
-
-        _rescue = time.CreateTimer(_ => ReplaceBlockedPump(), null, s_blockedTime, s_blockedTime);
+        _isClosed = true;
+        scheduler.Notify();
     }
 
-    /// <summary>For how long nothing has been delivered, or could have been.</summary>
-    internal TimeSpan IdleTime
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _state.IsBusy ? TimeSpan.Zero : _time.GetElapsedTime(_state.Since);
-            }
-        }
-    }
-
-    /// <summary>Lets its thread end once nothing is left to deliver.</summary>
-    public void Dispose()
-    {
-        lock (_gate)
-        {
-            _isDisposed = true;
-            Monitor.PulseAll(_gate);
-        }
-    }
+    /// <summary>Lifts the limit of the replay, so that the program gets the cause.</summary>
+    internal void Stop() => Volatile.Write(ref _isStopped, true);
 
     internal void Add(Waiter waiter)
     {
-        lock (_gate)
+        lock (_lock)
         {
-            _open.Add(waiter);
+            _awaited++;
             if (waiter.Place is { } place)
             {
-                _placed.Add((place, waiter.Order.Wait), waiter);
-            }
-
-            if (Thread.CurrentThread != _pump && ProgramTurn.Current is { } turn)
-            {
-                _turns[turn] = (_time.GetTimestamp(), null);
-            }
-
-            if (_state == default)
-            {
-                (_pump, _state) = (StartPump(), (false, false, _time.GetTimestamp()));
-                _rescue.Change(s_blockedTime, s_blockedTime);
+                _placed.Add((place, waiter.Order.Wait));
             }
         }
+
+        scheduler.Serve(this);
+    }
+
+    /// <summary>Stops counting a wait as one for which the program has to stay.</summary>
+    internal void Release(Waiter waiter)
+    {
+        lock (_lock)
+        {
+            _awaited -= waiter.IsReleased ? 0 : 1;
+            waiter.IsReleased = true;
+            _placed.Remove((waiter.Place ?? 0, waiter.Order.Wait));
+        }
+
+        scheduler.Notify();
     }
 
     /// <summary>Takes a waiter whose <see cref="Waiter.Order"/> is decided.</summary>
     internal void MakeDue(Waiter waiter)
     {
-        lock (_gate)
+        lock (_lock)
         {
-            if (_open.Remove(waiter))
+            _placed.Remove((waiter.Place ?? 0, waiter.Order.Wait));
+            _due.Add(waiter);
+        }
+
+        scheduler.Notify();
+    }
+
+    /// <summary>Completes a wait for an end or a value that the program has got before, as polling needs.</summary>
+    internal void DeliverIfRepeated(Waiter waiter)
+    {
+        lock (_lock)
+        {
+            if (waiter.Wanted == Wanted.Files || !_got.Contains((waiter.Step, waiter.Wanted)) || !_due.Remove(waiter))
             {
-                _placed.Remove((waiter.Place ?? 0, waiter.Order.Wait));
-                waiter.WasAwaitedEarly = IsWanted(waiter);
-                _due.Add(waiter);
-                Monitor.PulseAll(_gate);
+                return;
             }
+        }
+
+        Prepare(waiter);
+        Deliver(waiter);
+    }
+
+    /// <summary>The steps whose ends the program has got since the last call.</summary>
+    internal AwaitedStep[] TakeAwaited()
+    {
+        lock (_lock)
+        {
+            AwaitedStep[] awaited = [.. _isForEffect.Select(one => new AwaitedStep(one.Key, one.Value))];
+            _isForEffect.Clear();
+            return awaited;
         }
     }
 
-    /// <summary>Runs work of the SDK for the program, which may block without waiting for a delivery.</summary>
-    internal T WithoutRescue<T>(Func<T> work)
+    public bool TryDeliver()
     {
-        Interlocked.Increment(ref _ownWaits);
-        try
+        // The earlier run would have sent a step that follows directly from a result before any that is still missing.
+        if (replay.NewSteps > _newSteps && !replay.IsComplete)
         {
-            return work();
+            stop(replay.Divergence());
         }
-        finally
+
+        _newSteps = null;
+        if (TakeNext() is not { } waiter)
         {
-            Interlocked.Decrement(ref _ownWaits);
+            return false;
         }
+
+        Prepare(waiter);
+        (Seen, _newSteps) = (Math.Max(Seen, waiter.Event), replay.NewSteps);
+        Deliver(waiter);
+        return true;
     }
 
-    private Thread StartPump()
+    private void Deliver(Waiter waiter)
     {
-        Thread pump = new(Pump, StackBytes) { IsBackground = true, Name = "campaign program" };
-        pump.UnsafeStart();
-        return pump;
+        lock (_lock)
+        {
+            bool isForEffect = waiter is { Wanted: Wanted.End, Failure: null };
+            bool wasRead = _got.Contains((waiter.Step, Wanted.Files)) || _got.Contains((waiter.Step, Wanted.Value));
+            if (waiter.Event > 0 && _got.Add((waiter.Step, waiter.Wanted)) && !wasRead)
+            {
+                foreach (string activity in waiter.Activities)
+                {
+                    _isForEffect[activity] = isForEffect;
+                }
+            }
+        }
+
+        Release(waiter);
+        waiter.Deliver();
     }
 
-    private void Pump()
+    private Waiter? TakeNext()
     {
-        for (bool hasJustRun = false; TakeNext(hasJustRun) is { } waiter; hasJustRun = true)
+        lock (_lock)
         {
-            try
-            {
-#pragma warning disable VSTHRD002 // This thread has nothing else to do, and later results must wait.
-                PrepareAsync(waiter).GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
-            }
-            catch (Exception unreadable) when (unreadable is not StepException)
-            {
-                _onUnreadable(unreadable);
-            }
-            catch (StepException)
-            {
-                // The step has no such file, which a replay finds too.
-            }
-
-            lock (_gate)
-            {
-                _state = (true, true, _time.GetTimestamp());
-            }
-
-            waiter.Deliver();
+            return _due.Min is { } next && (_placed.Count == 0 || _placed.Min.CompareTo(next.Order) > 0)
+                && (_isStopped || next.Event < replay.Horizon) && _due.Remove(next) ? next : null;
         }
     }
 
     // The next results are fetched meanwhile.
-    private Task PrepareAsync(Waiter waiter)
+    private void Prepare(Waiter waiter)
     {
         Task prepared = waiter.PrepareAsync();
         Waiter[] next;
-        lock (_gate)
+        lock (_lock)
         {
             next = prepared.IsCompleted ? [] : [.. _due.Take(MaxPrefetched)];
         }
 
-        // Each is awaited in its turn.
-        _ = Array.ConvertAll(next, one => one.PrepareAsync());
-        return prepared;
-    }
-
-    // Null if this thread is no longer needed.
-    private Waiter? TakeNext(bool hasJustRun)
-    {
-        lock (_gate)
+        foreach (Waiter one in next)
         {
-            (Waiter? Waiter, long Since) seen = default;
-            TimeSpan poll = TimeSpan.FromMilliseconds(1);
-            _state = _pump == Thread.CurrentThread ? (false, false, _time.GetTimestamp()) : _state;
-            while (_pump == Thread.CurrentThread)
-            {
-                // First, because the program may begin further waits until its turn ends.
-                bool isHeld = IsProgramRunning();
-                Waiter? first = _due.Min is { } min && IsWanted(min) ? min : _due.FirstOrDefault(IsWanted);
-                seen = seen.Waiter == first ? seen : (first, _time.GetTimestamp());
-                bool isSettled = first == _due.Min || hasJustRun || _time.GetElapsedTime(seen.Since) > s_settleTime
-                    || first?.WasAwaitedEarly == true;
-                if (!isHeld && (first is null ? FindPolled() : isSettled ? first : null) is { } next
-                    && !IsBehindOpenWait(next))
-                {
-                    _due.Remove(next);
-                    _state = (true, false, _state.Since);
-                    return next;
-                }
-
-                if (_isDisposed && _open.Count + _due.Count == 0)
-                {
-                    _rescue.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-                    _state = default;
-                    return null;
-                }
-
-                hasJustRun = false;
-                Monitor.Wait(_gate, _due.Count == 0 ? Timeout.InfiniteTimeSpan : poll);
-                poll = _due.Count == 0 || poll >= s_longestPoll ? poll : poll * 2;
-            }
-
-            return null;
-        }
-    }
-
-    // A thread that stays blocked, or busy for long, may be waiting for a delivery.
-    private bool IsProgramRunning()
-    {
-        bool isRunning = false;
-        foreach ((ProgramTurn turn, (long lastWait, long? blockedSince)) in _turns.ToArray())
-        {
-            if (turn.IsOver || _time.GetElapsedTime(lastWait) > s_patience)
-            {
-                _turns.Remove(turn);
-                continue;
-            }
-
-            long? blocked =
-                turn.IsBlocked && Volatile.Read(ref _ownWaits) == 0 ? blockedSince ?? _time.GetTimestamp() : null;
-            _turns[turn] = (lastWait, blocked);
-            isRunning |= blocked is not { } since || _time.GetElapsedTime(since) <= s_settleTime;
+            _ = one.PrepareAsync();
         }
 
-        return isRunning;
-    }
-
-    private bool IsBehindOpenWait(Waiter due) => _placed.Count > 0
-        && _placed.TakeWhile(open => open.Key.CompareTo(due.Order) < 0).Any(open => IsAwaited(open.Value));
-
-    private static bool IsAwaited(Waiter waiter) => !waiter.Task.IsCompleted && TaskFacts.IsAwaited(waiter.Task);
-
-    private static bool IsWanted(Waiter waiter) => waiter.Task.IsCompleted || TaskFacts.IsAwaited(waiter.Task);
-
-    private Waiter? FindPolled() => _due.Count > 0 && _time.GetElapsedTime(_state.Since) > s_patience
-        && !_open.Any(IsAwaited) ? _due.Min : null;
-
-    // A program that reads the Result of a task inside a delivery would wait for ever.
-    private void ReplaceBlockedPump()
-    {
-        lock (_gate)
+        try
         {
-            if (_state.IsInProgram && _time.GetElapsedTime(_state.Since) > s_blockedTime
-                && Volatile.Read(ref _ownWaits) == 0 && _pump.ThreadState.HasFlag(ThreadState.WaitSleepJoin)
-                && _due.Any(IsWanted))
-            {
-                (_pump, _state) = (StartPump(), (false, false, _time.GetTimestamp()));
-            }
+#pragma warning disable VSTHRD002 // This thread has nothing else to do, and later results must wait.
+            prepared.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        }
+        catch (StepException)
+        {
+            // The step has no such file, which a replay finds too.
+        }
+        catch (Exception unreadable)
+        {
+            stop(unreadable);
         }
     }
 }

@@ -9,12 +9,9 @@ namespace Swarm.Sdk.Steering;
 /// After anything but the failure of a step, all further waits fail and the campaign stays open. The program must not
 /// decide by what a replay would not show it.
 /// </remarks>
-#pragma warning disable CA1001 // Closing disposes the deliveries; an unclosed campaign lasts as long as its process.
 internal sealed class OpenCampaign
-#pragma warning restore CA1001
 {
-    // Another of its async methods may be busy with something else, and about to add the missing step.
-    private static readonly TimeSpan s_divergenceTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_noteInterval = TimeSpan.FromSeconds(10);
 
     private readonly Campaign _campaign;
     private readonly OpenDraft _draft;
@@ -36,12 +33,13 @@ internal sealed class OpenCampaign
         ProgramClient client = new(Run.Client, opening.Last.Campaign);
         _warned.UnionWith(Run.Warnings);
         _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
-        _deliveries = new(time, Stop);
+        _deliveries = new(campaign.Scheduler, _replay, Stop);
         Ends = new(_deliveries, () => _draft.Graph!, new(opening.EarlierEnds, () => _draft.Graph!, Warn));
         Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
         _sending = StopOnFailureAsync(_sender?.RunAsync(default) ?? Task.CompletedTask);
-        Background = Task.WhenAll(StopOnFailureAsync(FollowAsync()), StopOnFailureAsync(WatchReplayAsync(time)));
+        Background = Task.WhenAll(StopOnFailureAsync(FollowAsync()), ExplainReplayAsync(time));
         ProgramExit.Add(this);
+        campaign.Scheduler.Serve(_deliveries);
         if (opening.Repeated is { } first)
         {
             Guard(() => Send(first));
@@ -62,45 +60,37 @@ internal sealed class OpenCampaign
 
     /// <summary>Sends the steps so far, and waits for some activities.</summary>
     /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
-    internal Task<T> WaitAsync<T>(Func<Waiter<T>> create, bool readsResult, CancellationToken cancellationToken)
+    internal void Wait(Func<Waiter> create, CancellationToken cancellationToken)
     {
-        Waiter<T> waiter;
-        lock (_campaign.Gate)
+        SendNewSteps();
+        Waiter waiter = create();
+        if (waiter.Activities.FirstOrDefault(name => !_draft.Graph!.TryFind(name, out _)) is { } unknown)
         {
-            SendNewSteps();
-            waiter = create();
-            if (waiter.Activities.FirstOrDefault(name => !_draft.Graph!.TryFind(name, out _)) is { } unknown)
-            {
-                throw new SwarmException(
-                    ErrorCode.UnknownActivity, $"'{Printable.Of(unknown, 60)}' is not a step of this campaign.");
-            }
-
-            if (!IsClosed && waiter.Activities is [var only] && _draft.Graph!.TryFind(only, out int index)
-                && _draft.Graph.Activities[index].Hook is { IsClosing: true })
-            {
-                throw new SwarmException(
-                    ErrorCode.CampaignInvalid,
-                    $"'{Printable.Of(only, 60)}' is a hook of the campaign's end, which comes after the program's. "
-                    + "Call 'await campaign.DispatchAsync()' before you wait for it.");
-            }
-
-            _draft.NoteRead(readsResult ? waiter.Activities : []);
+            throw new SwarmException(
+                ErrorCode.UnknownActivity, $"'{Printable.Of(unknown, 60)}' is not a step of this campaign.");
         }
 
+        if (!IsClosed && waiter.Activities is [var only] && _draft.Graph!.TryFind(only, out int index)
+            && _draft.Graph.Activities[index].Hook is { IsClosing: true })
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(only, 60)}' is a hook of the campaign's end, which comes after the program's. "
+                + "Call 'await campaign.DispatchAsync()' before you wait for it.");
+        }
+
+        _draft.NoteRead(waiter.Wanted == Wanted.End ? [] : waiter.Activities);
         Ends.Add(waiter);
-        waiter.AbandonOn(cancellationToken);
-        return waiter.Task;
+        _deliveries.DeliverIfRepeated(waiter);
+        waiter.AbandonOn(() => _deliveries.Release(waiter), cancellationToken);
     }
 
     /// <summary>Sends the steps so far, and cancels the activities of one.</summary>
     /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
     internal void Cancel(Activity step)
     {
-        lock (_campaign.Gate)
-        {
-            SendNewSteps();
-            _sender?.Add([], [], [], Ends.Of(step.Name) is null ? step.Draft.SentAs! : []);
-        }
+        SendNewSteps();
+        _sender?.Add([], [], [], Ends.Of(step.Name) is null ? step.Draft.SentAs! : []);
     }
 
     /// <summary>Sends the remaining steps, and lets the campaign end after them.</summary>
@@ -118,37 +108,50 @@ internal sealed class OpenCampaign
                 Array.ForEach([.. _draft.UnusedOptions()], Warn);
                 if (Ends.FindIgnored() is { } ignored)
                 {
-                    Warn($"the program has not looked at the exception of '{Printable.Of(ignored.Activity, 60)}', so "
-                        + "the campaign fails; to handle a failure, catch it or read its task's Exception");
+                    Warn($"the program has not caught the exception of '{Printable.Of(ignored.Cause, 60)}', so the "
+                        + "campaign fails; to handle a failure, await its own task inside 'try'");
                 }
             }
 
-            Guard(() => _ = _replay.IsComplete ? 0 : throw _replay.Divergence());
+            if (!_replay.IsComplete)
+            {
+                Stop(_replay.Divergence());
+            }
+
+            ThrowIfStopped();
             IsClosed = true;
             _sender?.Close(
                 failure is null ? ProgramState.Completed : ProgramState.Failed, failure ?? "", Ends.Handled(fatal));
         }
 
         await _sending.ConfigureAwait(false);
-        _deliveries.Dispose();
-        Guard(() => { });
+        _deliveries.Close();
+        ThrowIfStopped();
     }
 
-    private void SendNewSteps() => Guard(() =>
+    /// <summary>Sends the steps so far.</summary>
+    /// <exception cref="SwarmException">They are invalid, or the campaign has been stopped.</exception>
+    internal void SendNewSteps() => Guard(() =>
     {
         if (_campaign.Unsent.Count == 0)
         {
             return;
         }
 
-        Send(IsClosed ? throw Campaign.AddedTooLate(_campaign.Unsent[0].Name)
-            : _deliveries.WithoutRescue(() => _draft.Freeze(Run.Client)));
+        Send(IsClosed ? throw Campaign.AddedTooLate(_campaign.Unsent[0].Name) : _draft.Freeze(Run.Client));
     });
 
     private void Send(FrozenCampaign frozen)
     {
         CampaignGraph graph = frozen.Graph;
-        ActivitySpec[] steps = _replay.FindNew(graph.Latest);
+        long horizon = _deliveries.Seen + 1;
+        ActivitySpec[] steps = [.. _replay.FindNew(graph.Latest).Select(step => step with { Horizon = horizon })];
+        AwaitedStep[] awaited = _deliveries.TakeAwaited();
+        if (steps is [var first, ..] && first.Name == graph.Latest[0].Name)
+        {
+            steps[0] = first with { Awaited = awaited };
+        }
+
         Array.ForEach([.. frozen.Warnings], Warn);
         DispatchRecord.Extend(frozen);
 
@@ -164,13 +167,17 @@ internal sealed class OpenCampaign
         }
     }
 
-    private void Guard(Action work)
+    private void ThrowIfStopped()
     {
         if (_stop is { } stop)
         {
             ExceptionDispatchInfo.Throw(stop);
         }
+    }
 
+    private void Guard(Action work)
+    {
+        ThrowIfStopped();
         try
         {
             work();
@@ -185,6 +192,7 @@ internal sealed class OpenCampaign
     private void Stop(Exception cause)
     {
         _stop ??= cause;
+        _deliveries.Stop();
         Ends.Stop(_stop);
     }
 
@@ -220,16 +228,19 @@ internal sealed class OpenCampaign
         Ends.Stop(new SwarmException(ErrorCode.Canceled, $"Campaign {Run.Id} was {$"{state}".ToLowerInvariant()}."));
     }
 
-    private async Task WatchReplayAsync(TimeProvider time)
+    // Nothing tells a long sleep from a wait that will never end.
+    private async Task ExplainReplayAsync(TimeProvider time)
     {
-        while (!_replay.IsComplete && _stop is null)
+        while (_replay.Expected is { } expected && _stop is null)
         {
-            if (_replay.HoldsSteps && Ends.LastNumber >= _replay.LastChange && _deliveries.IdleTime > s_divergenceTime)
+            await Task.Delay(s_noteInterval, time).ConfigureAwait(false);
+            if (_replay.Expected == expected && _stop is null)
             {
-                throw _replay.Divergence();
+                Run.Client.Connection.OnNote?.Invoke(
+                    $"Note: nothing new runs until the program has added '{Printable.Of(expected.Name, 60)}' again. "
+                    + "If it neither sleeps nor computes, it has taken another path; stop it, and use --resume.");
+                return;
             }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time).ConfigureAwait(false);
         }
     }
 }

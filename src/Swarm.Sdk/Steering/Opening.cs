@@ -1,3 +1,4 @@
+using System.Reflection;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Wire;
@@ -24,6 +25,7 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
     internal static async Task<Opening> OfAsync(Campaign campaign, SwarmClient? given)
     {
         (CampaignId id, bool mayExist) = ChooseId(campaign);
+        CheckNewProgram(isNew: !mayExist);
         bool isHandedOver = Handover.IsRequestedFor(campaign);
         campaign.Launch.IsLocal &= !isHandedOver;
         campaign.MapActivities = campaign.Launch.Hosted?.MapActivities
@@ -38,9 +40,10 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
         SwarmClient client = given ?? SwarmClient.Connect();
         RecordedProgram? recorded = mayExist ? await ReadAsync(client, id).ConfigureAwait(false) : null;
+        CheckNewProgram(isNew: mayExist && recorded is null);
         if (recorded is not null)
         {
-            RequireContinuable(id, campaign.Name, recorded, isHandedOver);
+            RequireContinuable(id, recorded, isHandedOver);
         }
 
         if (isHandedOver)
@@ -72,6 +75,15 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         };
     }
 
+    // A campaign that has begun goes on as far as it can.
+    private static void CheckNewProgram(bool isNew)
+    {
+        if (isNew && CampaignNotice.HasParent && Assembly.GetEntryAssembly() is { } program)
+        {
+            ReplayHazards.RequireNone(program);
+        }
+    }
+
     private static Task<RecordedProgram?> ReadAsync(SwarmClient client, CampaignId id)
     {
         ProgramClient program = new(client, id);
@@ -100,11 +112,11 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         return (id, given is not null);
     }
 
-    private static void RequireContinuable(CampaignId id, string name, RecordedProgram recorded, bool isHandedOver)
+    private static void RequireContinuable(CampaignId id, RecordedProgram recorded, bool isHandedOver)
     {
-        // In a trigger, the name may have the date.
+        // The steps show whether it is the same program. Its name may have the date.
         bool isHosted = HostedProgram.IsRunning;
-        string? problem = (recorded.Name != name && !isHosted) || recorded.State == ProgramState.None
+        string? problem = recorded.State == ProgramState.None
                 ? "belongs to another program. Use another id"
             : recorded is { InSwarm: true, State: ProgramState.Running or ProgramState.Absent }
                 && !isHosted && !isHandedOver

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Swarm.Sdk.Steering;
 
 /// <summary>
@@ -7,19 +9,37 @@ namespace Swarm.Sdk.Steering;
 internal static class ProgramExit
 {
     private static readonly List<OpenCampaign> s_open = [];
-    private static bool s_isInstalled;
+    private static readonly TaskCompletionSource s_crash = new();
+    private static Thread? s_main;
+    private static int s_isInstalled;
+
+    /// <summary>Makes the end of the calling thread, if it is the main one, wait for the program's other work.</summary>
+    internal static void WatchMainThread()
+    {
+        if (Environment.CurrentManagedThreadId == ProgramTurn.MainThread && ProgramScheduler.OfProcess is not null)
+        {
+            s_main = Thread.CurrentThread;
+            Install();
+        }
+    }
+
+    /// <summary>Blocks until the program's async work waits for no step, after its entry point has returned.</summary>
+    internal static void AwaitWork()
+    {
+        if (Environment.ExitCode == ExitCode.Done && ProgramScheduler.OfProcess is { } scheduler)
+        {
+            Task.WaitAny(scheduler.DrainAsync(countsVoids: true), s_crash.Task);
+        }
+    }
 
     internal static void Add(OpenCampaign campaign)
     {
         lock (s_open)
         {
             s_open.Add(campaign);
-            if (!s_isInstalled)
-            {
-                s_isInstalled = true;
-                AppDomain.CurrentDomain.ProcessExit += (_, _) => _ = CloseAll(null);
-            }
         }
+
+        Install();
     }
 
     internal static void Remove(OpenCampaign campaign)
@@ -34,6 +54,7 @@ internal static class ProgramExit
     /// <returns>Why a campaign stays open although the program has failed; null if none does.</returns>
     internal static SwarmException? CloseAll(Exception? fatal)
     {
+        using ProgramTurn.SdkScope sdk = ProgramTurn.EnterSdk();
         OpenCampaign[] open;
         lock (s_open)
         {
@@ -71,5 +92,34 @@ internal static class ProgramExit
         }
 
         return obstacle;
+    }
+
+    /// <summary>Exits after an unhandled exception, which may come while the process is ending already.</summary>
+    [DoesNotReturn]
+    internal static void Exit(int code)
+    {
+        Environment.ExitCode = code;
+        s_crash.TrySetResult();
+        Environment.Exit(code);
+    }
+
+    private static void Install()
+    {
+        if (Interlocked.Exchange(ref s_isInstalled, 1) == 0)
+        {
+            AppDomain.CurrentDomain.ProcessExit += OnExit;
+        }
+    }
+
+    // The main thread lives on during Environment.Exit, which waits for nothing.
+    private static void OnExit(object? sender, EventArgs none)
+    {
+        if (s_main is { IsAlive: false })
+        {
+            ProgramTurn.EndMain();
+            AwaitWork();
+        }
+
+        CloseAll(null);
     }
 }

@@ -10,8 +10,9 @@ namespace Swarm.Sdk.Steering;
 internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
 {
     private readonly Lock _lock = new();
+    private readonly Queue<RecordedStep> _expected = new(recorded?.Steps ?? []);
     private readonly Dictionary<string, long> _missing =
-        (recorded?.Steps ?? []).ToDictionary(StringComparer.Ordinal);
+        (recorded?.Steps ?? []).ToDictionary(step => step.Name, step => step.Declaration, StringComparer.Ordinal);
 
     private (string Step, string Place)? _firstNew;
 
@@ -27,11 +28,28 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
         }
     }
 
-    /// <summary>Whether a new step has to wait for that.</summary>
-    internal bool HoldsSteps => _firstNew is not null && !IsComplete;
+    /// <summary>The first step that it has not; null for none.</summary>
+    internal RecordedStep? Expected
+    {
+        get
+        {
+            lock (_lock)
+            {
+                while (_expected.TryPeek(out RecordedStep? step) && !_missing.ContainsKey(step.Name))
+                {
+                    _expected.Dequeue();
+                }
 
-    /// <summary>The number of the campaign's last event when this run began.</summary>
-    internal long LastChange => recorded?.LastChange ?? 0;
+                return _expected.Count == 0 ? null : _expected.Peek();
+            }
+        }
+    }
+
+    /// <summary>The number of the first event that the program must not see before it has added that step.</summary>
+    internal long Horizon => Expected is { Horizon: > 0 } step ? step.Horizon : long.MaxValue;
+
+    /// <summary>How many steps it has added that the campaign did not have.</summary>
+    internal int NewSteps { get; private set; }
 
     /// <summary>The bundled files that the campaign had, by their paths.</summary>
     internal IReadOnlyDictionary<string, CarriedFile> Files { get; } =
@@ -61,6 +79,7 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
                 throw Stop($"it adds {Name(first.Name)}{Place()}, which the first run did not");
             }
 
+            NewSteps += added.Count;
             _firstNew ??= added.Count > 0 && _missing.Count > 0 ? (added[0].Name, Place()) : null;
         }
 
@@ -72,7 +91,7 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
     {
         lock (_lock)
         {
-            string expected = Name(recorded!.Steps.Select(step => step.Name).FirstOrDefault(_missing.ContainsKey, ""));
+            string expected = Name(Expected?.Name ?? "");
             return Stop(_firstNew is var (step, place) ? $"it adds {Name(step)}{place} in place of {expected}"
                 : $"it ends before it has added {expected}");
         }

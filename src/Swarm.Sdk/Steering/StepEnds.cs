@@ -17,9 +17,6 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
     private Exception? _stop;
     private long _waits;
 
-    /// <summary>The number of the last event.</summary>
-    internal long LastNumber { get; private set; }
-
     /// <summary>The first end of an activity; null if it has had none.</summary>
     internal CampaignEvent? Of(string activity)
     {
@@ -29,23 +26,22 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
         }
     }
 
-    /// <summary>The activities whose failure the program has looked at and survived.</summary>
+    /// <summary>The activities whose failure the program has caught and survived.</summary>
     /// <param name="fatal">The exception that has ended the program; null for none.</param>
     internal string[] Handled(Exception? fatal)
     {
         lock (_lock)
         {
-            Waiter[] seen = [.. _failed.Where(waiter => TaskFacts.IsObserved(waiter.Task))];
-            string? cause = StepException.In(fatal)?.Activity;
+            string? cause = StepException.In(fatal)?.Cause;
             return
             [
-                .. seen.Where(waiter => ((StepException)waiter.Failure!).Activity != cause)
+                .. _failed.Where(waiter => IsCaught(waiter) && ((StepException)waiter.Failure!).Cause != cause)
                     .SelectMany(waiter => waiter.Activities).Distinct(),
             ];
         }
     }
 
-    /// <summary>The first failure that the program has been given, but has not looked at; null for none.</summary>
+    /// <summary>The first failure that the program has been given, but has not caught; null for none.</summary>
     internal StepException? FindIgnored()
     {
         lock (_lock)
@@ -56,13 +52,12 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
         }
     }
 
-    /// <summary>Those whose failure it has got since the last call, and has looked at.</summary>
+    /// <summary>Those whose failure it has got since the last call, and has caught.</summary>
     internal string[] TakeHandled()
     {
         lock (_lock)
         {
-            string[] seen =
-                [.. _unreported.Where(one => TaskFacts.IsObserved(one.Task)).SelectMany(one => one.Activities)];
+            string[] seen = [.. _unreported.Where(IsCaught).SelectMany(one => one.Activities)];
             _unreported.RemoveAll(one => one.Task.IsCompleted);
             return seen;
         }
@@ -98,7 +93,6 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
     {
         lock (_lock)
         {
-            LastNumber = change.Number;
             if (change is not { Activity: { } name, Facts.IsRetried: false } || !change.State.IsFinal())
             {
                 return;
@@ -122,6 +116,9 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
             StopWaiting();
         }
     }
+
+    private static bool IsCaught(Waiter failed) =>
+        failed.Task.IsFaulted && CaughtFailures.Include((StepException)failed.Failure!);
 
     private void StopWaiting()
     {
@@ -147,14 +144,15 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
             return;
         }
 
-        (waiter.Open, waiter.Order) = (0, (waiter.Place ?? end.Number, waiter.Order.Wait));
+        (waiter.Open, waiter.Event, waiter.Order) = (0, end.Number, (waiter.Place ?? end.Number, waiter.Order.Wait));
         if (end.State != ActivityState.Completed)
         {
+            CaughtFailures.Watch();
             CampaignEvent cause = CauseOf(end);
             waiter.Failure = StepException.Of(
                 cause == end ? cause.Activity! : waiter.Step,
                 (cause.Activity!, cause.State, cause.Code, cause.Message, cause.Facts),
-                waiter.IsForValue || cause.Facts.Exception.Length > 0);
+                waiter.Wanted == Wanted.Value || cause.Facts.Exception.Length > 0);
             _failed.Add(waiter);
             _unreported.Add(waiter);
         }

@@ -10,14 +10,6 @@ namespace Swarm.Sdk.Steering;
 /// <param name="output">The output.</param>
 internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Output output)
 {
-    /// <summary>What the program waits for.</summary>
-    internal enum Wanted
-    {
-        End,
-        Files,
-        Value,
-    }
-
     /// <summary>A folder for the files that are downloaded.</summary>
     internal string Folder => open is null ? Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName())
         : AwaitedFiles.FolderFor(run.Id, SeenFiles.KeyOf(output, withContent: true));
@@ -31,23 +23,23 @@ internal sealed class StepReader(CampaignRun run, OpenCampaign? open, DataRef.Ou
     internal static Task<T> WaitAsync<T>(
         Activity step, Wanted wanted, Func<OpenCampaign?, Task<T>> read, CancellationToken cancellationToken)
     {
-        bool isForValue = wanted == Wanted.Value;
-        try
+        if (step.Campaign.IsWhole)
         {
-            return step.Campaign.OpenFor(step.Name) is { } open
-                ? open.WaitAsync<T>(
-                    () => new(step.Name, ActivitiesOf(step), () => read(open)) { IsForValue = isForValue },
-                    readsResult: wanted != Wanted.End,
-                    cancellationToken)
-                : WaitInDispatchedAsync();
+            return WaitInDispatchedAsync();
         }
-        catch (SwarmException refusal)
-        {
-            return Task.FromException<T>(refusal);
-        }
+
+        TaskCompletionSource<T> result = new();
+        step.Campaign.WhenOpen(
+            step.Name,
+            open => open.Wait(
+                () => new Waiter<T>(step.Name, ActivitiesOf(step), () => read(open), result) { Wanted = wanted },
+                cancellationToken),
+            refusal => result.TrySetException(refusal));
+        return result.Task;
 
         async Task<T> WaitInDispatchedAsync()
         {
+            bool isForValue = wanted == Wanted.Value;
             await Parallel.ForEachAsync(
                 ActivitiesOf(step),
                 new ParallelOptions { MaxDegreeOfParallelism = int.MaxValue, CancellationToken = cancellationToken },

@@ -9,8 +9,7 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
 
     internal IReadOnlyList<string> Activities => activities;
 
-    /// <summary>Whether it is for the value of a function.</summary>
-    internal bool IsForValue { get; init; }
+    internal Wanted Wanted { get; init; }
 
     /// <summary>How many of them have not ended.</summary>
     internal int Open { get; set; } = activities.Count;
@@ -21,8 +20,11 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>Its place or the number of the event that decides it, and then its position among the waits.</summary>
     internal (long Event, long Wait) Order { get; set; }
 
-    /// <summary>Whether the program was waiting for it already when it was decided.</summary>
-    internal bool WasAwaitedEarly { get; set; }
+    /// <summary>The number of the event that decides it; 0 if none does.</summary>
+    internal long Event { get; set; }
+
+    /// <summary>Whether it was delivered, or the program has given it up.</summary>
+    internal bool IsReleased { get; set; }
 
     /// <summary>Why it has no result; null if it has one.</summary>
     internal Exception? Failure { get; set; }
@@ -33,6 +35,9 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>Begins to read its result, unless it has failed or begun.</summary>
     internal abstract Task PrepareAsync();
 
-    /// <summary>Gives the program what was prepared. The program goes on in this call.</summary>
+    /// <summary>Gives the program what was prepared.</summary>
     internal abstract void Deliver();
+
+    /// <summary>Lets a token cancel its task.</summary>
+    internal abstract void AbandonOn(Action release, CancellationToken cancellationToken);
 }

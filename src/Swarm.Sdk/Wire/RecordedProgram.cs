@@ -6,8 +6,6 @@ namespace Swarm.Sdk.Wire;
 /// <summary>What the program of a campaign has added to it so far.</summary>
 internal sealed class RecordedProgram(V1.ProgramPage whole)
 {
-    internal string Name => whole.Name;
-
     internal ProgramState State => (ProgramState)whole.State;
 
     /// <summary>Whether an agent runs the program.</summary>
@@ -22,8 +20,11 @@ internal sealed class RecordedProgram(V1.ProgramPage whole)
     /// <summary>The number of the campaign's last event.</summary>
     internal long LastChange => whole.LastChange;
 
-    /// <summary>The names and the declarations of the steps.</summary>
-    internal IEnumerable<(string Name, long Declaration)> Steps => whole.Steps.Zip(whole.Declarations);
+    /// <summary>Whether the swarm's protocol keeps what the program had seen when it added a step.</summary>
+    internal bool KeepsSeen => whole.KeepsSeen;
+
+    internal IEnumerable<RecordedStep> Steps => whole.Steps.Select(
+        (name, i) => new RecordedStep(name, whole.Declarations[i], i < whole.Horizons.Count ? whole.Horizons[i] : 0));
 
     internal IEnumerable<CarriedFile> Files => whole.Files.Select(ModelCodec.Decode);
 

@@ -97,7 +97,7 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
 
         Assert.Equal((ExitCode.Failed, ExitCode.Failed), (uncaught.ExitCode, ignored.ExitCode));
         Assert.Contains("catch FunctionException", uncaught.Error);
-        Assert.Contains("has not looked at the exception of 'share'", ignored.Error);
+        Assert.Contains("has not caught the exception of 'share'", ignored.Error);
         Assert.DoesNotContain("handled", uncaught.Output + ignored.Output);
     }
 

@@ -208,8 +208,8 @@ public sealed class ProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         TestSwarm swarm = await solo.UseAsync();
         const string First = "await c.Step(\"first\").Call(() => 1);\n";
 
-        (await RunAsync(swarm.Home, "await c.Step(\"a\").Bash($\"true\");"))
-            .AssertEnded(ExitCode.Usage, "await step.WaitAsync()");
+        (await RunAsync(swarm.Home, "await c.Step(\"a\").Bash($\"true\").Output;"))
+            .AssertEnded(ExitCode.Usage, ".ReadTextAsync()");
         (await RunAsync(swarm.Home, "await c.Noop(\"a\").AsHook(HookEvent.End).WaitAsync();", "--id", "hooked"))
             .AssertEnded(ExitCode.Failed, "DispatchAsync()' before you wait for it");
         (await RunAsync(swarm.Home, First, "--id", "hook")).AssertEnded(ExitCode.Done, "is hook.\n");

@@ -17,17 +17,22 @@ internal static class SourceLines
         // The statements of an async method or an iterator are in its state machine.
         MethodInfo body = method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType
             .GetMethod(nameof(IAsyncStateMachine.MoveNext), Closures.OwnMembers) ?? method;
-        if (s_symbols.GetValue(body.Module.Assembly, SymbolsOf)?.GetMetadataReader() is not { } symbols)
+        if (ReaderOf(body.Module.Assembly) is not { } symbols)
         {
             return "";
         }
 
         return symbols.GetMethodDebugInformation(MetadataTokens.MethodDefinitionHandle(body.MetadataToken))
-            .GetSequencePoints().Where(point => !point.IsHidden).Take(1)
-            .Select(point =>
-                $"{Path.GetFileName(symbols.GetString(symbols.GetDocument(point.Document).Name))}:{point.StartLine}")
+            .GetSequencePoints().Where(point => !point.IsHidden).Select(point => symbols.PlaceOf(point))
             .FirstOrDefault("");
     }
+
+    /// <summary>The symbols of an assembly of the user; null if it has none.</summary>
+    internal static MetadataReader? ReaderOf(Assembly assembly) =>
+        s_symbols.GetValue(assembly, SymbolsOf)?.GetMetadataReader();
+
+    internal static string PlaceOf(this MetadataReader symbols, SequencePoint point) =>
+        $"{Path.GetFileName(symbols.GetString(symbols.GetDocument(point.Document).Name))}:{point.StartLine}";
 
     private static MetadataReaderProvider? SymbolsOf(Assembly assembly)
     {

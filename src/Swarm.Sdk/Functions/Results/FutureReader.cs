@@ -13,7 +13,7 @@ internal sealed class FutureReader(
 
     internal static Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken) => StepReader.WaitAsync(
         future.Activity,
-        StepReader.Wanted.Value,
+        Wanted.Value,
         open => ReadAsync<T>(future, open, cancellationToken),
         cancellationToken);
 

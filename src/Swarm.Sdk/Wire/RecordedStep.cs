@@ -1,0 +1,7 @@
+namespace Swarm.Sdk.Wire;
+
+/// <summary>A step that an earlier run of the program has added.</summary>
+/// <param name="Name">The name of its activity.</param>
+/// <param name="Declaration">See <see cref="ActivitySpec.Declaration"/>.</param>
+/// <param name="Horizon">See <see cref="ActivitySpec.Horizon"/>.</param>
+internal sealed record RecordedStep(string Name, long Declaration, long Horizon);

@@ -1,0 +1,183 @@
+using Swarm.EndToEndTests.Support;
+using Swarm.Sdk;
+using Xunit;
+using static Swarm.EndToEndTests.Steering.Programs;
+
+namespace Swarm.EndToEndTests.Steering;
+
+/// <summary>Ordinary async C# sees the same in a replay, and what could not is refused on the first run.</summary>
+[Trait("Tier", "Full")]
+public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
+{
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task A_random_program_that_is_killed_after_each_step_equals_its_undisturbed_run()
+    {
+        await KillAfterEachStepAsync(seed: 1, isOrdered: true);
+        await KillAfterEachStepAsync(seed: 2, isOrdered: false);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task So_does_one_on_a_busy_host()
+    {
+        await using ChildProgram one = Burn();
+        await using ChildProgram other = Burn();
+
+        await KillAfterEachStepAsync(seed: 3, isOrdered: true);
+        await KillAfterEachStepAsync(seed: 4, isOrdered: false);
+
+        static ChildProgram Burn() => ChildProgram.Start(["timeout", "600", "sh", "-c", "while :; do :; done"], []);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task A_branch_that_sleeps_finds_in_a_replay_what_the_other_had_seen()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        const string Body = """
+            int rounds = 0;
+            Task fast = CountAsync();
+            await c.Step("first").Run("true");
+            await Task.Delay(1000);
+            Console.WriteLine($"= {rounds}");
+            await c.Step("slow").Run("echo", rounds);
+            await fast;
+
+            async Task CountAsync()
+            {
+                for (; rounds < 15; rounds++) await c.Step("round", rounds).Run("sleep", 0.1);
+            }
+            """;
+
+        CommandResult first = (await RunAsync(swarm.Home, Body)).AssertSuccess();
+        CommandResult again = (await RunAsync(swarm.Home, Body, "--id", IdOf(first))).AssertSuccess();
+
+        Assert.Equal(LinesOf(first), LinesOf(again));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task Threads_send_whole_steps_and_the_program_stays_for_its_async_lambdas()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, $$"""
+            using ManualResetEventSlim waits = new();
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(i => Task.Run(async () => await c.Noop($"n{i}"))));
+            await Parallel.ForEachAsync([0, 1], new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (i, token) =>
+            {
+                var step = c.Step("dose", i).Bash($"printenv DOSE >> {{swarm.ExecutionLog}}");
+                while (i == 1 && !waits.IsSet) Thread.Sleep(10);
+                Task done = step.Env("DOSE", "set").WaitAsync(token);
+                waits.Set();
+                await done;
+            });
+            List<string> samples = ["liver", "lung"];
+            samples.ForEach(async sample =>
+            {
+                await Task.Delay(100);
+                await c.Noop(sample);
+                c.Step("report", sample).Bash($"echo {sample} >> {{swarm.ExecutionLog}}");
+            });
+            """);
+
+        run.AssertSuccess();
+        Assert.Equal(["liver", "lung", "set", "set"], swarm.Executions().Order());
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task Only_the_failures_that_the_program_has_caught_are_handled()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            try { await Task.WhenAll(Fail("first"), Fail("second")); } catch (StepException) { }
+            try { Fail("blocking").Wait(); } catch (AggregateException) { }
+            Task read = Fail("read");
+            await Task.WhenAny(read);
+            Console.WriteLine(read.Exception!.InnerException!.Message);
+            _ = Fail("forgotten");
+            _ = MissAsync();
+
+            async Task Fail(string name) => await c.Step(name).Run("false");
+            async Task MissAsync()
+            {
+                try { await Fail("inside"); } catch (StepException) { }
+                try { await Fail("missed"); } catch (FormatException) { }
+            }
+            """, "--id", "caught");
+
+        string[] handled =
+        [
+            .. (await swarm.RunAsync("activity", "list", "caught")).Output.Split('\n')
+                .Where(line => line.Contains("(handled)"))
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[0]),
+        ];
+        Assert.Equal(ExitCode.Failed, run.ExitCode);
+        Assert.Equal(["blocking", "inside", "read"], handled.Except(["first", "second"]).Order());
+        Assert.Single(handled.Intersect(["first", "second"]));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task What_could_not_continue_is_refused_at_its_line_before_any_step_runs()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, $$"""
+            var watch = System.Diagnostics.Stopwatch.StartNew();
+            Task first = c.Step("first").Bash($"echo ran >> {{swarm.ExecutionLog}}").WaitAsync();
+            await first;
+            Console.WriteLine($"{DateTime.Now}: {watch.Elapsed}");
+            if (watch.Elapsed.TotalHours > 1) Console.WriteLine("slow");
+            await Task.Delay(TimeSpan.FromSeconds(1) - watch.Elapsed);
+            await c.Step("function").Call(() => Random.Shared.Next() + DateTime.Now.Year + new Random(1).Next());
+            await Task.WhenAny(first, Task.Delay(1000)); // refused
+            var random = new Random(); // refused
+            await c.Step("random").Run("echo", random.Next());
+            while (DateTime.Now.Hour < 6) { await c.Noop("night"); } // refused
+            using CancellationTokenSource limit = new(1000); // refused
+            await c.Noop("limited").WaitAsync(limit.Token);
+            while (!first.IsCompleted) Thread.Sleep(1); // refused
+            c.Step("late").Run("env").Env("X", $"{await c.Step("x").Call(() => 1)}"); // refused
+            for (int i = 0; i < 3; i++)
+            {
+                await c.Noop($"n{i}");
+                if (watch.ElapsedMilliseconds > 1000) break; // refused
+            }
+            """);
+
+        IEnumerable<int> expected = File.ReadLines(swarm.Home.File("c.cs")).Index()
+            .Where(line => line.Item.EndsWith("// refused", StringComparison.Ordinal)).Select(line => line.Index + 1);
+        run.AssertEnded(ExitCode.Usage);
+        Assert.Equal(
+            expected,
+            System.Text.RegularExpressions.Regex.Matches(run.Error, @"c\.cs:(\d+):")
+                .Select(place => int.Parse(place.Groups[1].Value)).Order());
+        Assert.Empty(swarm.Executions());
+    }
+
+    private async Task KillAfterEachStepAsync(int seed, bool isOrdered)
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        File.Delete(swarm.ExecutionLog);
+        Write(swarm.Home, RandomProgram.Draw(seed, isOrdered, swarm.ExecutionLog));
+        string id = $"random-{seed}";
+        CommandResult run;
+        int limit = 0;
+        do
+        {
+            run = await RunUpToAsync(++limit, id);
+            Assert.DoesNotContain("cannot continue", run.Error);
+            Assert.True(run.ExitCode == ExitCode.Done || LinesOf(run).Length == limit, run.Error);
+        }
+        while (run.ExitCode != ExitCode.Done);
+
+        Assert.Equal(LinesOf(run).Select(line => line[2..]).Append("slept").Order(), swarm.Executions().Order());
+        Assert.Equal(LinesOf(run), LinesOf((await RunUpToAsync(limit, isOrdered ? $"{id}-calm" : id)).AssertSuccess()));
+
+        Task<CommandResult> RunUpToAsync(int steps, string campaign)
+        {
+            swarm.Home.File("limit", $"{steps}");
+            return FinishAsync(swarm.Home, ["campaign", "run", "c.cs", "--id", campaign]);
+        }
+    }
+}
