@@ -21,6 +21,12 @@ public sealed record CampaignAppend(CampaignId Campaign, int Number, long Writer
     /// <summary>The state of the program from now on.</summary>
     public ProgramState State { get; init; } = ProgramState.Running;
 
-    /// <summary>Why the program has failed; else empty.</summary>
+    /// <summary>Why the program has failed or stops; else empty.</summary>
     public string Message { get; init; } = "";
+
+    /// <summary>Whether the program has code that may add steps after a safe stop.</summary>
+    public bool HasCleanUp { get; init; }
+
+    /// <summary>Whether a step was refused, so that the campaign stops safely and then fails.</summary>
+    public bool Stops { get; init; }
 }

@@ -86,4 +86,7 @@ public enum StatusCause
 
     /// <summary>The agent gave the attempt back before its start, because other work held its cores.</summary>
     GivenBack = 27,
+
+    /// <summary>The campaign has begun its safe stop.</summary>
+    Stopping = 28,
 }

@@ -82,6 +82,8 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         Append = wire.Append,
         Declaration = wire.Declaration,
         Horizon = wire.Horizon,
+        RunsEachTime = wire.RunsEachTime,
+        IsCleanUp = wire.CleanUp,
         Awaited = wire.Awaited.Count == 0
             ? Array.Empty<AwaitedStep>() : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],
         Steers = ExpansionCodec.Read(wire.Steers),

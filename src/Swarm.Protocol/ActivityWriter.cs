@@ -60,6 +60,8 @@ internal static class ActivityWriter
             Append = activity.Append,
             Declaration = activity.Declaration,
             Horizon = activity.Horizon,
+            RunsEachTime = activity.RunsEachTime,
+            CleanUp = activity.IsCleanUp,
             Steers = ExpansionCodec.Write(activity.Steers),
             Unsigned = activity.IsUnsigned,
         };

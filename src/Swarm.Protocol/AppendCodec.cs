@@ -19,6 +19,8 @@ internal static class AppendCodec
         Handled = { append.Handled },
         State = (V1.ProgramState)append.State,
         Message = append.Message,
+        HasCleanUp = append.HasCleanUp,
+        Stops = append.Stops,
     }.ToByteArray();
 
     /// <summary>Decodes an append. <see cref="Appender"/> validates its activities.</summary>
@@ -37,6 +39,8 @@ internal static class AppendCodec
             State = wire.State is >= V1.ProgramState.Running and <= V1.ProgramState.Failed ? (ProgramState)wire.State
                 : throw new FormatException($"an append has the state {wire.State}"),
             Message = Printable.Of(wire.Message, MaxMessageLength),
+            HasCleanUp = wire.HasCleanUp,
+            Stops = wire.Stops,
         };
         return problems.Count == 0 ? append : throw new CampaignInvalidException(problems);
     }

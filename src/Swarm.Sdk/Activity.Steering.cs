@@ -16,6 +16,16 @@ public sealed partial class Activity
     public Task WaitAsync(CancellationToken cancellationToken = default) =>
         StepReader.WaitAsync(this, Wanted.End, _ => Task.FromResult(true), cancellationToken);
 
+    /// <summary>Makes it a set-up or a clean-up.</summary>
+    /// <exception cref="SwarmException">It has been sent, or must not run again.</exception>
+    internal Activity EachTime()
+    {
+        Unsent.RunsEachTime = !Unsent.StartsOnce ? true : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"'{Printable.Of(Name, 60)}' sets up or cleans up, so each run needs it. Remove its AtMostOnce().");
+        return this;
+    }
+
     /// <summary>
     /// Cancels it unless it has ended, and skips the steps that depend on it. The campaign can still complete.
     /// </summary>

@@ -44,6 +44,34 @@ public sealed partial class Campaign
 
     private bool IsToClose => IsOpening || HostedProgram.IsRunning;
 
+    /// <summary>
+    /// Runs a step that prepares an instrument, and undoes that when the result is disposed:
+    /// <c>await using var shutter = await c.SetUpAsync(open, () => c.Step("close").Run("./close.sh"));</c>
+    /// </summary>
+    /// <remarks>
+    /// Both steps run in each run, also in a resume, where an unchanged set-up invalidates no finished work. A
+    /// cancellation does not interrupt them. If the set-up fails, the clean-up runs too.
+    /// </remarks>
+    /// <param name="setUp">The step, which no await has sent yet.</param>
+    /// <param name="cleanUp">Adds the step that undoes it.</param>
+    /// <exception cref="StepException">The set-up has failed.</exception>
+    public async Task<IAsyncDisposable> SetUpAsync(Activity setUp, Func<Activity> cleanUp)
+    {
+        CleanUp undo = new(cleanUp);
+#pragma warning disable CA2007 // The steps belong on the program's thread.
+        try
+        {
+            await setUp.EachTime().WaitAsync();
+            return undo;
+        }
+        catch (StepException)
+        {
+            await undo.DisposeAsync();
+            throw;
+        }
+#pragma warning restore CA2007
+    }
+
     internal static SwarmException AddedTooLate(string step) => new(
         ErrorCode.UnknownActivity,
         $"'{Printable.Of(step, 60)}' is not in the dispatched campaign. Do not leave it out with --until. To add "

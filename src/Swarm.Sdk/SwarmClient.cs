@@ -237,12 +237,18 @@ public sealed class SwarmClient : IDisposable
         new ResumingWatch(_link, campaign, after, highestSeen) { WithValues = withValues }.ReadAsync(cancellationToken);
 
     /// <summary>Cancels all unfinished activities of a campaign. Returns false if it had already ended.</summary>
-    public async Task<bool> CancelCampaignAsync(
-        string campaign, string reason = "", CancellationToken cancellationToken = default)
+    public Task<bool> CancelCampaignAsync(
+        string campaign, string reason = "", CancellationToken cancellationToken = default) =>
+        CancelCampaignAsync(campaign, reason, now: false, cancellationToken);
+
+    /// <summary>The same, optionally without the safe stop of an open campaign.</summary>
+    internal async Task<bool> CancelCampaignAsync(
+        string campaign, string reason, bool now, CancellationToken cancellationToken)
     {
         string id = await IdToSignAsync(campaign, cancellationToken).ConfigureAwait(false);
         CancelCampaignRequest request = new()
         {
+            Now = now,
             Campaign = id,
             Reason = reason,
             Order = _link.ProveRequest($"cancel {id}"),

@@ -155,6 +155,7 @@ internal static class LogEntryCodec
             {
                 CampaignId = canceled.Campaign.Text,
                 Reason = canceled.Reason,
+                IsSafe = canceled.IsSafe,
                 Asker = OwnerCodec.Write(canceled.Requester),
             },
         },
@@ -245,6 +246,7 @@ internal static class LogEntryCodec
             CampaignId.Parse(entry.CampaignCanceled.CampaignId), entry.CampaignCanceled.Reason)
         {
             Requester = OwnerCodec.Read(entry.CampaignCanceled.Asker),
+            IsSafe = entry.CampaignCanceled.IsSafe,
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
         Kind.CampaignAppended => AppendEntryCodec.Read(entry.CampaignAppended, entry.CampaignAppended.Append.Memory),

@@ -107,7 +107,8 @@ internal static class RevokeCommand
             running = [.. campaigns.Select(one => one.Id)];
             foreach ((string id, _) in campaigns.Where(one => one.IsRevoked && !options.KeepRunning))
             {
-                await client.CancelCampaignAsync(id, $"its owner was revoked: {options.Why}", cancellationToken);
+                await client.CancelCampaignAsync(
+                    id, $"its owner was revoked: {options.Why}", now: true, cancellationToken);
                 canceled.Add(id);
                 running.Remove(id);
             }

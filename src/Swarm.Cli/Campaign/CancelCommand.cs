@@ -1,7 +1,10 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -9,7 +12,7 @@ namespace Swarm.Cli.Campaign;
 internal static class CancelCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(string Campaign, string Reason);
+    internal sealed record Options(string Campaign, string Reason, bool Now = false);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -18,9 +21,13 @@ internal static class CancelCommand
         {
             Description = "Reason to record with the campaign",
         };
+        Option<bool> now = new("--now")
+        {
+            Description = "End a program that awaits its steps at once, without its clean-up and its hooks",
+        };
         return binder.Bind(
-            new Command("cancel", "Cancel a campaign; has no effect if it has already ended") { campaign, reason },
-            parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(reason) ?? ""),
+            new Command("cancel", "Cancel a campaign; has no effect if it has already ended") { campaign, reason, now },
+            parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(reason) ?? "", parsed.GetValue(now)),
             RunAsync);
     }
 
@@ -30,7 +37,7 @@ internal static class CancelCommand
         using SwarmClient client = context.Connect();
         string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
         IReadOnlyList<CampaignWait> waits = await client.ListWaitsAsync(id, cancellationToken);
-        bool canceled = await client.CancelCampaignAsync(id, options.Reason, cancellationToken);
+        bool canceled = await client.CancelCampaignAsync(id, options.Reason, options.Now, cancellationToken);
         context.Terminal.Warn(
         [
             .. waits.Where(wait => canceled && wait.IsLease)
@@ -40,6 +47,32 @@ internal static class CancelCommand
             .Field("campaign", "campaign", id)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
             .WithQuiet(id));
+        context.Terminal.WriteMessage(await DescribeStopAsync(client, id, context, cancellationToken));
         return ExitCode.Done;
+    }
+
+    /// <summary>The lines about a canceled campaign that is still in its safe stop; none for any other.</summary>
+    internal static async Task<string[]> DescribeStopAsync(
+        SwarmClient client, string id, CommandContext context, CancellationToken cancellationToken)
+    {
+        CampaignSummary summary = await client.SummaryOfAsync(id, cancellationToken);
+        if (summary.Program == ProgramState.None || summary.State.IsFinal())
+        {
+            return [];
+        }
+
+        string again = $"  end it at once: swarm campaign cancel {id}{context.AgentFlag}";
+        if (summary.Program != ProgramState.Absent)
+        {
+            return ["Its started at-most-once steps, its clean-up and its hooks still run.", again];
+        }
+
+        string line = await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);
+        return
+        [
+            "Its program is not running, so its clean-up has not run.",
+            $"  run it: {ResumeCommand.ToContinue(line, id)}",
+            again,
+        ];
     }
 }

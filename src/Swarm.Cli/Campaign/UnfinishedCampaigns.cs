@@ -54,7 +54,7 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
         foreach (CampaignNotice one in left)
         {
             context.Terminal.WriteMessage(
-                cancels ? await CancelAsync(client, one.Id, limit.Token)
+                cancels ? await CancelAsync(client, one, limit.Token)
                 : one.Writer == 0 ? Interrupted(one.Id)
                 : Describe(one.Id, await new ProgramWatch(client, one).LeaveAsync(brief.Token)));
             if (SavesWith is not null && one.Id != Submitting)
@@ -69,12 +69,23 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
         }
     }
 
-    private async Task<string> CancelAsync(SwarmClient client, string id, CancellationToken cancellationToken)
+    private async Task<string> CancelAsync(SwarmClient client, CampaignNotice notice, CancellationToken cancellationToken)
     {
+        string id = notice.Id;
         try
         {
-            return await client.CancelCampaignAsync(id, "interrupted", cancellationToken)
-                ? $"Canceled campaign {id}." : $"Campaign {id} had ended before it could be canceled.";
+            if (notice.Writer != 0)
+            {
+                await new ProgramWatch(client, notice).LeaveAsync(cancellationToken);
+            }
+
+            if (!await client.CancelCampaignAsync(id, "interrupted", cancellationToken))
+            {
+                return $"Campaign {id} had ended before it could be canceled.";
+            }
+
+            string[] stop = await CancelCommand.DescribeStopAsync(client, id, context, cancellationToken);
+            return string.Join('\n', [$"Canceled campaign {id}.", .. stop]);
         }
         catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign)
         {

@@ -222,6 +222,9 @@ public closed partial record LogEntry
     /// <summary>Cancels all activities of a campaign that are not final.</summary>
     public sealed record CampaignCanceled(CampaignId Campaign, string Reason) : UserRequest
     {
+        /// <summary>Whether an open campaign stops safely instead, unless it is stopping already.</summary>
+        public bool IsSafe { get; init; }
+
         /// <inheritdoc/>
         public override string SignedText => $"cancel {Campaign}";
     }

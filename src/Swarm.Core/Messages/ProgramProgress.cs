@@ -16,7 +16,6 @@ public readonly record struct ProgramProgress(
     public bool IsOpen => State is ProgramState.Running or ProgramState.Absent;
 
     /// <summary>Its state for people, at a time of the broker. No decision depends on it.</summary>
-    public ProgramState StateAt(long brokerMicros) => !IsOpen ? State
-        : IsInSwarm ? ProgramState.Running
+    public ProgramState StateAt(long brokerMicros) => !IsOpen || IsInSwarm ? State
         : brokerMicros - HeardMicros > MaxSilenceMicros ? ProgramState.Absent : State;
 }

@@ -218,6 +218,11 @@ public static class ProtocolVersion
     /// <summary>A step records what its program had seen and awaited, and a resume follows those awaits.</summary>
     public const int SeenResults = 25;
 
+    /// <summary>
+    /// A canceled campaign lets its program clean up, and one whose detached program is lost or has diverged stays open.
+    /// </summary>
+    public const int SafeStops = 25;
+
     /// <summary>Workers also run Snakemake, CWL, Dask and Parsl.</summary>
     public const int WorkerEngines = 25;
 

@@ -180,8 +180,11 @@ public sealed class StallQueries
                 $"the program of {id}",
                 new(id, 0),
                 "",
-                "its program is not running, so it gets no further steps and cannot end",
-                $"continue it with the command that 'swarm campaign show {id}' prints, or cancel it",
+                campaign.Program!.Stop is null
+                    ? "its program is not running, so it gets no further steps and cannot end"
+                    : "it is canceled, but its program is not running, so its clean-up has not run",
+                $"continue it with the command that 'swarm campaign show {id}' prints, or cancel it"
+                    + (campaign.Program.Stop is null ? "" : " again"),
                 StatusFacts.Of(new Wait(WaitKind.Program, id.Text)))
             {
                 CampaignName = campaign.Graph.Name,

@@ -101,6 +101,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool StartsOnce { get; set; }
 
+    internal bool RunsEachTime { get; set; }
+
     internal Pause? Pause { get; init; }
 
     /// <summary>Whether <see cref="Campaign.Webhook"/> added it.</summary>

@@ -66,6 +66,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Hook = _draft.Hook,
             NeedsApproval = _draft.NeedsApproval,
             StartsOnce = _draft.StartsOnce,
+            RunsEachTime = _draft.RunsEachTime,
             Pause = _draft.Pause,
             Step = _draft.Step,
         };

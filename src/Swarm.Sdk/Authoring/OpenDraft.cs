@@ -71,6 +71,13 @@ internal sealed class OpenDraft
     internal FrozenCampaign Freeze(SwarmClient client) => FreezeAsync(client).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
+    /// <summary>Forgets the steps that were refused, so that later ones can be frozen.</summary>
+    internal void Discard()
+    {
+        Problems.Clear();
+        _campaign.MarkSent();
+    }
+
     /// <summary>Notes that the program reads the values or files of some activities.</summary>
     internal void NoteRead(IEnumerable<string> activities) =>
         KeptRead ??= activities.FirstOrDefault(name => KeptData.IsKept(Graph!, new DataRef.Output(name, "")));

@@ -31,6 +31,13 @@ internal static class UnhandledExceptionReporter
             return;
         }
 
+        // The activity of a detached program has done its work if it has stopped as it was asked to.
+        if (obstacle is null && (args.ExceptionObject as Exception)?.GetBaseException() is CampaignStoppedException stop)
+        {
+            Console.Error.WriteLine(stop.Message);
+            Steering.ProgramExit.Exit(Steering.HostedProgram.IsRunning ? ExitCode.Done : ExitCode.Canceled);
+        }
+
         // The runtime would abort, and an activity that ends by a signal looks like a fault of its host.
         SwarmException? error = CauseOf(args.ExceptionObject);
         if ((obstacle ?? error) is not null || Steering.HostedProgram.IsRunning)

@@ -27,6 +27,8 @@ internal sealed class AppendSender
     private CampaignAppend? _closing;
     private bool _mustTakeOver;
     private bool _keepsSeen;
+    private SwarmException? _refusal;
+    private bool _mustStop;
 
     /// <param name="client">The connection.</param>
     /// <param name="last">The campaign, the number of its last append, and this run's number as a writer.</param>
@@ -38,6 +40,27 @@ internal sealed class AppendSender
     {
         (_client, _last, _replay, _time, _warn) = (client, last, replay, time, warn);
         _mustTakeOver = !replay.IsComplete;
+    }
+
+    /// <summary>Is told of the steps that are not sent because of a refusal.</summary>
+    internal event Action<IEnumerable<string>, SwarmException>? Dropped;
+
+    /// <summary>Begins a safe stop after a refusal, if the program may have to clean up or cannot be mended.</summary>
+    internal bool TryStop(SwarmException refusal)
+    {
+        lock (_lock)
+        {
+            if (!_keepsSeen || _refusal is not null || _closing is not null || !_replay.IsComplete
+                || refusal.Code is ErrorCode.CampaignConflict or ErrorCode.Canceled
+                || ExitCode.Of(refusal) == ExitCode.Unreachable || !(CleanUpScan.HasAny || HostedProgram.IsRunning))
+            {
+                return false;
+            }
+
+            (_refusal, _mustStop) = (refusal, true);
+            _wake.TrySetResult();
+            return true;
+        }
     }
 
     /// <summary>Queues steps with their files, and names to cancel.</summary>
@@ -95,17 +118,20 @@ internal sealed class AppendSender
         {
             _keepsSeen = (await _client.PersistAsync(token => _client.ReadAsync(true, token), cancellationToken)
                 .ConfigureAwait(false))?.KeepsSeen == true;
+            if (_keepsSeen && CleanUpScan.HasAny)
+            {
+                _mustTakeOver = true;
+                Add([], [], [], []);
+            }
+
             while (_last.State == ProgramState.Running)
             {
                 bool isSilent = !await WakesAsync(cancellationToken).ConfigureAwait(false);
                 if (Take(isSilent) is (var append, var uploads, var done))
                 {
                     stored = done;
-                    IReadOnlyList<string> warnings =
-                        await _client.AppendAsync(append, uploads, cancellationToken).ConfigureAwait(false);
-                    _last = new(append.Campaign, append.Number, append.Writer) { State = append.State };
+                    await SendAsync(append, uploads, cancellationToken).ConfigureAwait(false);
                     done.SetResult();
-                    Array.ForEach([.. warnings], _warn);
                 }
             }
         }
@@ -123,8 +149,50 @@ internal sealed class AppendSender
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ActivitySpec[] Storable(ActivitySpec[] steps) =>
-        _keepsSeen ? steps : Array.ConvertAll(steps, step => step with { Horizon = 0, Awaited = [] });
+    private async Task SendAsync(CampaignAppend append, LocalFile[] uploads, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlyList<string> warnings =
+                await _client.AppendAsync(append, uploads, cancellationToken).ConfigureAwait(false);
+            _last = new(append.Campaign, append.Number, append.Writer) { State = append.State };
+            Array.ForEach([.. warnings], _warn);
+        }
+        catch (SwarmException refusal) when (append.Activities.Count > 0)
+        {
+            if (!TryStop(refusal))
+            {
+                throw;
+            }
+
+            // The steps that clean up may need the same files.
+            Add([], append.Files, uploads, []);
+            Dropped?.Invoke(append.Activities.Select(step => step.Name), refusal);
+        }
+    }
+
+    private ActivitySpec[] TakeSteps()
+    {
+        ActivitySpec[] steps = Drain(_steps);
+        if (_refusal is not null || _closing?.State == ProgramState.Failed)
+        {
+            ILookup<bool, ActivitySpec> isSpared = steps.ToLookup(step => step.IsCleanUp || step.RunsEachTime);
+            steps = [.. isSpared[true]];
+            if (_refusal is not null)
+            {
+                Dropped?.Invoke(isSpared[false].Select(step => step.Name), _refusal);
+            }
+        }
+
+        return _keepsSeen ? steps : Array.ConvertAll(steps, step => step with { Horizon = 0, Awaited = [] });
+    }
+
+    private static T[] Drain<T>(List<T> queue)
+    {
+        T[] all = [.. queue];
+        queue.Clear();
+        return all;
+    }
 
     private async Task<bool> WakesAsync(CancellationToken cancellationToken)
     {
@@ -142,7 +210,8 @@ internal sealed class AppendSender
             _wake = NewSignal();
             bool isFree = _replay.IsComplete;
             if (_files.Count == 0 && !(isFree
-                && (isSilent || _mustTakeOver || _closing is not null || _steps.Count + _canceled.Count > 0)))
+                && (isSilent || _mustTakeOver || _mustStop || _closing is not null
+                    || _steps.Count + _canceled.Count > 0)))
             {
                 return null;
             }
@@ -151,19 +220,16 @@ internal sealed class AppendSender
             {
                 Number = _last.Number + 1,
                 Files = Drain(_files),
-                Activities = isFree && _closing?.State != ProgramState.Failed ? Storable(Drain(_steps)) : [],
+                Activities = isFree ? TakeSteps() : [],
                 Canceled = isFree ? Drain(_canceled) : [],
                 Handled = _closing?.Handled ?? (isFree ? Drain(_handled) : []),
+                HasCleanUp = _keepsSeen && CleanUpScan.HasAny,
+                Stops = _mustStop,
+                Message = _mustStop ? _refusal!.Message : _closing?.Message ?? "",
             };
-            (TaskCompletionSource stored, _stored, _mustTakeOver) = (_stored, NewSignal(), false);
+            (TaskCompletionSource stored, _stored) = (_stored, NewSignal());
+            (_mustTakeOver, _mustStop) = (_mustTakeOver && !isFree, false);
             return (append, Drain(_uploads), stored);
-        }
-
-        static T[] Drain<T>(List<T> queue)
-        {
-            T[] all = [.. queue];
-            queue.Clear();
-            return all;
         }
     }
 }

@@ -33,6 +33,9 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
     /// <summary>The number of the latest event that the program has seen.</summary>
     internal long Seen { get; private set; }
 
+    /// <summary>Whether the program has been told that the campaign stops, so that its steps now clean up.</summary>
+    internal bool HasSeenStop { get; set; }
+
     public bool IsAwaited => Volatile.Read(ref _awaited) > 0;
 
     public bool IsOver => _isClosed && !IsAwaited;
@@ -73,12 +76,13 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
         scheduler.Notify();
     }
 
-    /// <summary>Takes a waiter whose <see cref="Waiter.Order"/> is decided.</summary>
-    internal void MakeDue(Waiter waiter)
+    /// <summary>Takes a waiter that is decided, with its position among the results.</summary>
+    internal void MakeDue(Waiter waiter, long position)
     {
         lock (_lock)
         {
             _placed.Remove((waiter.Place ?? 0, waiter.Order.Wait));
+            waiter.Order = (position, waiter.Order.Wait);
             _due.Add(waiter);
         }
 
@@ -146,6 +150,7 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
             }
         }
 
+        HasSeenStop |= waiter.IsStop;
         Release(waiter);
         waiter.Deliver();
     }

@@ -11,6 +11,8 @@ namespace Swarm.Sdk.Steering;
 /// </remarks>
 internal sealed class OpenCampaign
 {
+    private const int MaxRefusedWaits = 100;
+
     private static readonly TimeSpan s_noteInterval = TimeSpan.FromSeconds(10);
 
     private readonly Campaign _campaign;
@@ -23,6 +25,7 @@ internal sealed class OpenCampaign
     private readonly List<LocalFile> _uploads = [];
     private readonly Task _sending;
     private volatile Exception? _stop;
+    private int _refusedWaits;
 
     /// <param name="campaign">The campaign.</param>
     /// <param name="opening">What its opening has made and found.</param>
@@ -34,7 +37,9 @@ internal sealed class OpenCampaign
         _warned.UnionWith(Run.Warnings);
         _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
         _deliveries = new(campaign.Scheduler, _replay, Stop);
-        Ends = new(_deliveries, () => _draft.Graph!, new(opening.EarlierEnds, () => _draft.Graph!, Warn));
+        Ends = new(_deliveries, () => _draft.Graph!, new(opening.EarlierEnds, () => _draft.Graph!));
+        Ends.Spare(_draft.Graph!.Activities.Where(step => step.RunsEachTime).Select(step => step.Name));
+        _sender?.Dropped += Ends.Refuse;
         Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
         _sending = StopOnFailureAsync(_sender?.RunAsync(default) ?? Task.CompletedTask);
         Background = Task.WhenAll(StopOnFailureAsync(FollowAsync()), ExplainReplayAsync(time));
@@ -62,6 +67,12 @@ internal sealed class OpenCampaign
     /// <exception cref="SwarmException">The steps are invalid, or the campaign has been stopped.</exception>
     internal void Wait(Func<Waiter> create, CancellationToken cancellationToken)
     {
+        if (_stop is { } stop && ++_refusedWaits > MaxRefusedWaits && ProgramScheduler.OfProcess is not null)
+        {
+            Console.Error.WriteLine($"{stop.Message} The program ignores that, so it ends here.");
+            ProgramExit.Exit(ExitCode.Of(stop));
+        }
+
         SendNewSteps();
         Waiter waiter = create();
         if (waiter.Activities.FirstOrDefault(name => !_draft.Graph!.TryFind(name, out _)) is { } unknown)
@@ -102,7 +113,11 @@ internal sealed class OpenCampaign
         ProgramExit.Remove(this);
         lock (_campaign.Gate)
         {
-            if (failure is null)
+            if (failure is not null && (_deliveries.HasSeenStop || _campaign.Unsent.Any(one => one.Draft.RunsEachTime)))
+            {
+                SendNewSteps();
+            }
+            else if (failure is null)
             {
                 SendNewSteps();
                 Array.ForEach([.. _draft.UnusedOptions()], Warn);
@@ -144,8 +159,16 @@ internal sealed class OpenCampaign
     private void Send(FrozenCampaign frozen)
     {
         CampaignGraph graph = frozen.Graph;
-        long horizon = _deliveries.Seen + 1;
-        ActivitySpec[] steps = [.. _replay.FindNew(graph.Latest).Select(step => step with { Horizon = horizon })];
+        ActivitySpec[] latest =
+        [
+            .. graph.Latest.Select(step => step with
+            {
+                Horizon = _deliveries.Seen + 1,
+                IsCleanUp = _deliveries.HasSeenStop && !step.StartsOnce,
+            }),
+        ];
+        Ends.Spare(latest.Where(step => step.IsCleanUp || step.RunsEachTime).Select(step => step.Name));
+        ActivitySpec[] steps = _replay.FindNew(latest);
         AwaitedStep[] awaited = _deliveries.TakeAwaited();
         if (steps is [var first, ..] && first.Name == graph.Latest[0].Name)
         {
@@ -184,7 +207,16 @@ internal sealed class OpenCampaign
         }
         catch (SwarmException refusal)
         {
-            Stop(refusal);
+            if (!IsClosed && _sender?.TryStop(refusal) == true)
+            {
+                _draft.Discard();
+                _deliveries.HasSeenStop = true;
+            }
+            else
+            {
+                Stop(refusal);
+            }
+
             throw;
         }
     }

@@ -49,6 +49,12 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         if (isHandedOver)
         {
             await new Handover(campaign, frozen).SendAsync(client, recorded).ConfigureAwait(false);
+            if (recorded is { InSwarm: true, State: ProgramState.Absent })
+            {
+                SwarmClient.Warn(["the swarm starts the program again as it was submitted, without your later edits"]);
+                await client.RetryCampaignAsync(id.Text, []).ConfigureAwait(false);
+            }
+
             CampaignNotice.ExitIfDetached();
         }
 

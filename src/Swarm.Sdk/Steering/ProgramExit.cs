@@ -63,7 +63,8 @@ internal static class ProgramExit
         }
 
         // Such a failure is the host's, and says nothing about the program's path.
-        if (fatal?.GetBaseException() is OutOfMemoryException or OperationCanceledException)
+        if (fatal?.GetBaseException() is OutOfMemoryException or OperationCanceledException
+            && !open.Any(campaign => campaign.Ends.Stopping is not null))
         {
             return null;
         }
@@ -79,6 +80,10 @@ internal static class ProgramExit
 #pragma warning disable VSTHRD002 // The process ends when this returns.
                 campaign.CloseAsync(failure, fatal).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
+            }
+            catch (SwarmException closed) when (closed.Code == ErrorCode.Canceled && failure is not null)
+            {
+                // The cancellation has closed it.
             }
             catch (SwarmException unclosed) when (failure is null)
             {

@@ -13,9 +13,14 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
     private readonly Dictionary<string, List<Waiter>> _waiting = new(StringComparer.Ordinal);
     private readonly List<Waiter> _failed = [];
     private readonly List<Waiter> _unreported = [];
+    private readonly HashSet<string> _spared = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Exception> _refused = new(StringComparer.Ordinal);
     private CampaignEvent? _lastCause;
     private Exception? _stop;
     private long _waits;
+
+    /// <summary>The event with which a safe stop has begun; null for none.</summary>
+    internal CampaignEvent? Stopping { get; private set; }
 
     /// <summary>The first end of an activity; null if it has had none.</summary>
     internal CampaignEvent? Of(string activity)
@@ -63,12 +68,40 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
         }
     }
 
+    /// <summary>Notes steps whose results the program gets also after a safe stop.</summary>
+    internal void Spare(IEnumerable<string> activities)
+    {
+        lock (_lock)
+        {
+            _spared.UnionWith(activities);
+        }
+    }
+
+    /// <summary>Fails the waits for steps that the campaign will never have, now and later.</summary>
+    internal void Refuse(IEnumerable<string> activities, Exception refusal)
+    {
+        lock (_lock)
+        {
+            foreach (string name in activities)
+            {
+                _refused[name] = refusal;
+                _waiting.Remove(name, out List<Waiter>? waiters);
+                waiters?.ForEach(waiter => Fail(waiter, refusal));
+            }
+        }
+    }
+
     internal void Add(Waiter waiter)
     {
         lock (_lock)
         {
             (waiter.Place, waiter.Order) = (resumed.PlaceOf(waiter.Activities), (0, ++_waits));
             deliveries.Add(waiter);
+            if (waiter.Activities.FirstOrDefault(_refused.ContainsKey) is { } refused)
+            {
+                Fail(waiter, _refused[refused]);
+            }
+
             foreach ((CampaignEvent end, _) in waiter.Activities.Where(_ends.ContainsKey).Select(name => _ends[name])
                 .OrderBy(one => one.End.Number))
             {
@@ -82,7 +115,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
 
             if (waiter.Activities.Count == 0)
             {
-                deliveries.MakeDue(waiter);
+                deliveries.MakeDue(waiter, 0);
             }
 
             StopWaiting();
@@ -93,13 +126,13 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
     {
         lock (_lock)
         {
+            Stopping ??= change.Facts.Cause == StatusCause.Stopping ? change : null;
             if (change is not { Activity: { } name, Facts.IsRetried: false } || !change.State.IsFinal())
             {
                 return;
             }
 
             _lastCause = change.State is ActivityState.Failed or ActivityState.Canceled ? change : _lastCause;
-            resumed.OnEnded(change);
             if (_ends.TryAdd(name, (change, _lastCause ?? change)) && _waiting.Remove(name, out List<Waiter>? waiters))
             {
                 waiters.ForEach(waiter => Count(waiter, change));
@@ -117,6 +150,8 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
         }
     }
 
+    private static string StopMessage(CampaignEvent stop) => $"The campaign was stopped: {stop.Message.TrimEnd('.')}.";
+
     private static bool IsCaught(Waiter failed) =>
         failed.Task.IsFaulted && CaughtFailures.Include((StepException)failed.Failure!);
 
@@ -127,25 +162,36 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
             return;
         }
 
-        foreach (Waiter waiter in _waiting.Values.SelectMany(all => all).Where(waiter => waiter.Open > 0))
+        foreach (Waiter waiter in _waiting.Values.SelectMany(all => all))
         {
-            (waiter.Open, waiter.Failure, waiter.Order) = (0, _stop, (long.MaxValue, waiter.Order.Wait));
-            deliveries.MakeDue(waiter);
+            Fail(waiter, _stop);
         }
 
         _waiting.Clear();
     }
 
+    private void Fail(Waiter waiter, Exception cause)
+    {
+        if (waiter.Open > 0)
+        {
+            (waiter.Open, waiter.Failure, waiter.IsStop) = (0, cause, true);
+            deliveries.MakeDue(waiter, long.MaxValue);
+        }
+    }
+
     private void Count(Waiter waiter, CampaignEvent end)
     {
-        resumed.OnAwaited(end);
         if (waiter.Open == 0 || (--waiter.Open > 0 && end.State == ActivityState.Completed))
         {
             return;
         }
 
-        (waiter.Open, waiter.Event, waiter.Order) = (0, end.Number, (waiter.Place ?? end.Number, waiter.Order.Wait));
-        if (end.State != ActivityState.Completed)
+        (waiter.Open, waiter.Event) = (0, end.Number);
+        if (end.Number > Stopping?.Number && !_spared.Contains(end.Activity!))
+        {
+            (waiter.Failure, waiter.IsStop) = (new CampaignStoppedException(StopMessage(Stopping)), true);
+        }
+        else if (end.State != ActivityState.Completed)
         {
             CaughtFailures.Watch();
             CampaignEvent cause = CauseOf(end);
@@ -157,7 +203,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
             _unreported.Add(waiter);
         }
 
-        deliveries.MakeDue(waiter);
+        deliveries.MakeDue(waiter, waiter.Place ?? end.Number);
     }
 
     // Only the activities of a block are not in the graph. A join is skipped directly after their failure.

@@ -23,6 +23,9 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>The number of the event that decides it; 0 if none does.</summary>
     internal long Event { get; set; }
 
+    /// <summary>Whether its failure tells the program that the campaign stops.</summary>
+    internal bool IsStop { get; set; }
+
     /// <summary>Whether it was delivered, or the program has given it up.</summary>
     internal bool IsReleased { get; set; }
 

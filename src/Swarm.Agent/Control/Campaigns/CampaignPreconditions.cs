@@ -25,9 +25,10 @@ internal static class CampaignPreconditions
         }
 
         if (reading.Protocol < ProtocolVersion.SeenResults
-            && graph.Latest.Any(activity => activity is not { Horizon: 0, Awaited.Count: 0 }))
+            && graph.Latest.Any(activity => activity
+                is not { Horizon: 0, Awaited.Count: 0, RunsEachTime: false, IsCleanUp: false }))
         {
-            throw NeedsUpgrade(reading, "recording what a program has seen");
+            throw NeedsUpgrade(reading, "the set-up and the records of a program");
         }
 
         RequireKeepers(graph, owner, reading);

@@ -140,7 +140,7 @@ internal sealed class CampaignRequestHandler(
             string who = caller.IsNamed ? $"{caller}" : "its user";
             string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {who}";
             isCanceled = await submissions.RequestAsync(
-                new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)),
+                new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)) { IsSafe = !request.Now },
                 request.Order,
                 queries => queries.HeaderOf(id)?.State.IsFinal() != false,
                 why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {id} was not canceled: {why}"),

@@ -7,8 +7,8 @@ namespace Swarm.Agent.Control.History;
 
 /// <summary>
 /// Answers one provenance request. It starts at a campaign or at some outputs and visits each run that they derive
-/// from: the producers of inputs and the origins of reused results. For outputs it also follows bundled and outside
-/// inputs that have the content of an earlier output.
+/// from: the producers of inputs and awaited values, and the origins of reused results. For outputs it also follows
+/// bundled and outside inputs that have the content of an earlier output.
 /// </summary>
 internal sealed class ProvenanceWalk(RunReader runs)
 {
@@ -119,12 +119,14 @@ internal sealed class ProvenanceWalk(RunReader runs)
                 run.Graph.Files
                     .SelectMany(file => RefPath.WithFolders(file.Path), (file, path) => (path, file))
                     .ToLookup(one => one.path, one => one.file),
-                run.Graph.Settings.InputMetadata.ToLookup(file => file.Path));
+                run.Graph.Settings.InputMetadata.ToLookup(file => file.Path),
+                new(run.Graph));
             Add(new() { Campaign = await runs.DescribeAsync(run.Graph.Id, cancellationToken) });
         }
 
         Add(new() { Run = ProvenanceEncoder.Run(run, run.LastChange) });
-        foreach (string name in run.Spec.After)
+        IEnumerable<string> effects = run.Spec.Awaited.Where(one => one.IsForEffect).Select(one => one.Activity);
+        foreach (string name in run.Spec.After.Union(effects.Where(one => run.Graph.TryFind(one, out _))))
         {
             Add(new() { After = run.Graph.TryFind(name, out int parent) ? parent : throw Invariant.Unreachable(name) });
         }
@@ -142,6 +144,7 @@ internal sealed class ProvenanceWalk(RunReader runs)
         else if (run.Activity.State is ActivityState.Completed or ActivityState.Failed)
         {
             await AddInputsAsync(run, cancellationToken);
+            await AddAwaitedAsync(run, cancellationToken);
         }
     }
 
@@ -191,6 +194,29 @@ internal sealed class ProvenanceWalk(RunReader runs)
                     : _followsContent && position < run.OutsideDigests.Count
                         ? (await IndexAsync(cancellationToken)).Before(run, input, run.OutsideDigests[position])
                     : null);
+            }
+        }
+    }
+
+    // The program may have put what it has read into the step.
+    private async Task AddAwaitedAsync(RunSnapshot run, CancellationToken cancellationToken)
+    {
+        ActivityId[] awaited =
+        [
+            .. _campaigns[run.Graph.Id].Awaited.Take(run.Index).Except(run.Graph.Parents(run.Index).ToArray())
+                .Select(index => new ActivityId(run.Graph.Id, index)),
+        ];
+        foreach (ActivityId[] batch in awaited.Chunk(RunReader.BatchSize))
+        {
+            foreach (RunSnapshot read in await runs.ReadAsync(batch, withInputs: false, cancellationToken))
+            {
+                OutputList outputs = await FilesAsync(read.Graph, read.Index, read.Activity.Outputs, cancellationToken);
+                foreach (OutputFile file in outputs.SelectedBy(""))
+                {
+                    V1.ProvenanceFile input = Follow(read.Graph, read.Index, file);
+                    input.ReadAs = "awaited by its program";
+                    Add(new() { Input = input });
+                }
             }
         }
     }
@@ -306,5 +332,6 @@ internal sealed class ProvenanceWalk(RunReader runs)
     }
 
     /// <summary>A campaign's bundled files by each path that selects them, and its input metadata by path.</summary>
-    private sealed record CampaignInputs(ILookup<string, CarriedFile> Bundled, ILookup<string, FileMetadata> Metadata);
+    private sealed record CampaignInputs(
+        ILookup<string, CarriedFile> Bundled, ILookup<string, FileMetadata> Metadata, AwaitedValues Awaited);
 }

@@ -31,7 +31,24 @@ internal sealed partial class CampaignLedger
             return;
         }
 
+        if (append.Writer != program.Writer || program.Stop?.DueMicros == long.MaxValue)
+        {
+            RestartStopClock(campaign);
+        }
+
         (program.Appends, program.Writer, program.HeardMicros) = (append.Number, append.Writer, _micros);
+        if (_protocol >= ProtocolVersion.SafeStops)
+        {
+            program.HasCleanUp |= append.HasCleanUp;
+            _finder.FollowAwaits(campaign, first);
+
+            // A program that only waits makes no progress, and is still not what its hosts have died of.
+            if (entry.Attempt is not null)
+            {
+                _losses.Forget(campaign, campaign.Graph.Program);
+            }
+        }
+
         for (int added = first; added < campaign.Activities.Length; added++)
         {
             RecordChange(campaign, added, ActivityState.Created, applied, ChangeReason.None);
@@ -41,6 +58,11 @@ internal sealed partial class CampaignLedger
         IEnumerable<int> unwanted =
             IndexesOf(campaign, append.Canceled).SelectMany(one => WithGenerated(campaign, one));
         Withdraw(campaign, unwanted, "its program has canceled it", applied);
+        if (program.Stop is { } stop)
+        {
+            Withdraw(campaign, WorkOf(campaign, first), stop.Reason, applied);
+        }
+
         for (int added = first; added < campaign.Activities.Length; added++)
         {
             if (campaign.Activities[added].State == ActivityState.Created)
@@ -56,26 +78,51 @@ internal sealed partial class CampaignLedger
         }
 
         Excuse(campaign, IndexesOf(campaign, append.Handled));
-        program.State = append.State;
-        if (!program.IsOpen)
+        if (append.Stops)
         {
-            CloseProgram(campaign, append.Message, applied);
+            TryStop(campaign, ProgramState.Failed, append.Message, applied);
+        }
+
+        if (append.State is ProgramState.Completed or ProgramState.Failed && program.IsOpen)
+        {
+            CloseProgram(campaign, append.State, append.Message, applied);
+        }
+        else if (program.IsOpen)
+        {
+            program.State = append.State;
         }
     }
 
-    /// <summary>Closes the campaigns whose program was an activity that has ended without closing them.</summary>
+    /// <summary>Settles the campaigns whose program was an activity that has ended without closing them.</summary>
     internal void SettlePrograms(ApplyResult applied)
     {
         for (int i = 0; i < applied.Changes.Count; i++)
         {
-            if (applied.Changes[i] is { Activity: >= 0 } change && change.State.IsFinal()
-                && Find(change.Campaign) is { Program: { IsOpen: true } program } campaign
-                && campaign.Graph.Program == change.Activity
-                && campaign.Activities[change.Activity].State is var state && state.IsFinal())
+            if (applied.Changes[i] is not { Activity: >= 0 } change || !change.State.IsFinal()
+                || Find(change.Campaign) is not { Program: { } program, IsFinal: false } campaign)
             {
-                program.State = state == ActivityState.Completed ? ProgramState.Completed
+                continue;
+            }
+
+            ActivityState state = campaign.Activities[change.Activity].State;
+            if (campaign.Graph.Program != change.Activity || !state.IsFinal() || !program.IsOpen)
+            {
+                if (program.Stop is not null && campaign.Starts.IsUsed(change.Activity))
+                {
+                    RestartStopClock(campaign);
+                }
+            }
+            else if (state == ActivityState.Failed && campaign.Activities.Length > 1
+                && _protocol >= ProtocolVersion.SafeStops)
+            {
+                // It has diverged or lost its hosts, which is no reason to end its steps.
+                program.State = ProgramState.Absent;
+            }
+            else
+            {
+                ProgramState end = state == ActivityState.Completed ? ProgramState.Completed
                     : state == ActivityState.Canceled ? ProgramState.Canceled : ProgramState.Failed;
-                CloseProgram(campaign, change.Message, applied);
+                CloseProgram(campaign, end, change.Message, applied);
             }
         }
     }
@@ -83,8 +130,8 @@ internal sealed partial class CampaignLedger
     // The resume goes on in its place, so no program will close it. The steps that have begun still finish.
     private void CloseResumed(CampaignRecord campaign, CampaignId resume, ApplyResult applied)
     {
-        if (_protocol < ProtocolVersion.RepeatedRuns
-            || campaign is not { Program: { IsOpen: true } program, Graph.Program: < 0 })
+        if (_protocol < ProtocolVersion.RepeatedRuns || campaign.Program is not { IsOpen: true } program
+            || (campaign.Graph.Program is >= 0 and int hosted && !campaign.Activities[hosted].State.IsFinal()))
         {
             return;
         }
@@ -212,22 +259,18 @@ internal sealed partial class CampaignLedger
         campaign.Program!.Excused.UnionWith(chosen);
     }
 
-    private void CloseProgram(CampaignRecord campaign, string message, ApplyResult applied)
+    private void CloseProgram(CampaignRecord campaign, ProgramState end, string message, ApplyResult applied)
     {
         ProgramRecord program = campaign.Program!;
+        (program.State, message) = (program.Stop?.End ?? end, program.Stop?.Reason ?? message);
         (campaign.RootCause, campaign.RootCauseMessage) = program.Failures
-            .Where(one => !program.Excused.Contains(one.Key))
+            .Where(one => program.Stop is null && !program.Excused.Contains(one.Key))
             .Select(one => (one.Key, one.Value))
             .FirstOrDefault((-1, program.State == ProgramState.Failed ? $"its program has failed: {message}" : ""));
         program.Failures.Clear();
         if (program.State != ProgramState.Completed)
         {
-            Withdraw(
-                campaign,
-                Enumerable.Range(0, campaign.Activities.Length)
-                    .Where(index => index != campaign.Graph.Program && campaign.Graph.Activities[index].Hook is null),
-                "its program has not completed",
-                applied);
+            Withdraw(campaign, WorkOf(campaign, from: 0), "its program has not completed", applied);
         }
 
         // The hooks of the campaign are settled at each of its changes.

@@ -45,6 +45,7 @@ internal sealed partial class CampaignLedger
             Add(campaign);
             Reuse.OnLoaded(campaign);
             IndexPauses(campaign);
+            IndexStop(campaign);
             for (int i = 0; i < campaign.Activities.Length; i++)
             {
                 Index(campaign, i);

@@ -19,6 +19,7 @@ internal sealed partial class CampaignLedger
     internal void WakeDue(ApplyResult applied)
     {
         EndPauses(applied);
+        EndOverdueStops(applied);
         while (Outages.ExpiredAt(_micros) is { } expired)
         {
             Wake(expired, applied);

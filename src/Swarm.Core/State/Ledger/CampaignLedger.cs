@@ -240,7 +240,8 @@ internal sealed partial class CampaignLedger
         }
 
         applied.IgnoreReason = campaign.AcceptRequest(canceled.Requester, "cancel it");
-        if (applied.IgnoreReason is not null)
+        if (applied.IgnoreReason is not null
+            || (canceled.IsSafe && TryStop(campaign, ProgramState.Canceled, canceled.Reason, applied)))
         {
             return;
         }
@@ -1197,6 +1198,7 @@ internal sealed partial class CampaignLedger
 
         campaign.State = HookTransitions.OutcomeOf(campaign);
         campaign.EndedMicros = _micros;
+        SetStopDue(campaign, long.MaxValue);
         RecordChange(
             campaign, -1, campaign.State, applied, ChangeReason.None with { Message = campaign.RootCauseMessage });
     }

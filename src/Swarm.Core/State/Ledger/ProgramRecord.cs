@@ -32,11 +32,35 @@ internal sealed class ProgramRecord
     /// </summary>
     internal SortedDictionary<int, (Attempt Attempt, byte[] Value)> FirstValues { get; } = [];
 
-    internal void Save(SnapshotWriter to) => to
-        .Add((int)State).Add(Appends).Add(Writer).Add(HeardMicros).Add(SizeBytes)
-        .AddEach(Excused, index => to.Add(index))
-        .AddSorted(Failures, (index, message) => to.Add(index).Add(message))
-        .AddSorted(FirstValues, (index, first) => to.Add(index).Add(first.Attempt.Number).Add(first.Value));
+    /// <summary>Whether it has code that may add steps after a safe stop.</summary>
+    internal bool HasCleanUp { get; set; }
+
+    /// <summary>Its safe stop; null if none has begun.</summary>
+    internal ProgramStop? Stop { get; set; }
+
+    /// <summary>
+    /// For each resumed campaign, the first activity that was added after an awaited effect which is not the one that
+    /// the resumed campaign had, and the step with that effect.
+    /// </summary>
+    internal SortedDictionary<CampaignId, (int From, string Cause)> NewEffects { get; } = [];
+
+    internal void Save(SnapshotWriter to)
+    {
+        to.Add((int)State).Add(Appends).Add(Writer).Add(HeardMicros).Add(SizeBytes)
+            .AddEach(Excused, index => to.Add(index))
+            .AddSorted(Failures, (index, message) => to.Add(index).Add(message))
+            .AddSorted(FirstValues, (index, first) => to.Add(index).Add(first.Attempt.Number).Add(first.Value));
+
+        // It is the last part of a campaign's image, which under protocol 24 ends here.
+        if (HasCleanUp || Stop is not null || NewEffects.Count > 0)
+        {
+            to.AddTagged(
+                (1, HasCleanUp, () => to.Add(true)),
+                (2, Stop is not null, () => to.Add((int)Stop!.End).Add(Stop.Reason).Add(Stop.DueMicros)),
+                (3, NewEffects.Count > 0,
+                    () => to.AddSorted(NewEffects, (id, effect) => to.Add(id).Add(effect.From).Add(effect.Cause))));
+        }
+    }
 
     internal static ProgramRecord Load(SnapshotReader from, int activities)
     {
@@ -51,6 +75,14 @@ internal sealed class ProgramRecord
         program.Excused.UnionWith(from.List(Index));
         from.Each(() => program.Failures.Add(Index(), from.Text()));
         from.Each(() => program.FirstValues.Add(Index(), (new Attempt(from.Int32()), from.Bytes().ToArray())));
+        if (!from.IsAtEnd)
+        {
+            from.Tagged(
+                (1, () => program.HasCleanUp = from.Flag()),
+                (2, () => program.Stop = new((ProgramState)from.UpTo((int)ProgramState.Canceled), from.Text(), from.Int64())),
+                (3, () => from.Each(() => program.NewEffects.Add(from.Campaign(), (Index(), from.Text())))));
+        }
+
         return program;
 
         int Index() => from.UpTo(activities - 1);

@@ -63,6 +63,7 @@ internal static class RetrySelector
 
     // A program may still handle a failure, and what was skipped is reached from its cause.
     private static bool CountsAgainst(CampaignRecord campaign, int index) => campaign.Program is not { } program
+        || (program.IsOpen && index == campaign.Graph.Program)
         || (!program.IsOpen && !program.Excused.Contains(index)
             && campaign.Activities[index].State != ActivityState.Skipped);
 

@@ -69,6 +69,12 @@ internal sealed class ReuseFinder(
             return null;
         }
 
+        if (campaign.Graph.Activities[index].RunsEachTime && protocol() >= ProtocolVersion.SafeStops)
+        {
+            campaign.Reuse.MustRun(index, "it is a set-up or a clean-up, which each run needs");
+            return null;
+        }
+
         if (protocol() >= ProtocolVersion.UnfinishedReruns && IsStillForced(campaign, index))
         {
             campaign.Reuse.MustRun(index, StillForced);
@@ -86,6 +92,24 @@ internal sealed class ReuseFinder(
         }
 
         return check;
+    }
+
+    /// <summary>Notes from which of some new activities on an awaited effect keeps earlier results from counting.</summary>
+    internal void FollowAwaits(CampaignRecord campaign, int first)
+    {
+        foreach (CampaignRecord earlier in ResumedBy(campaign))
+        {
+            SortedDictionary<CampaignId, (int From, string Cause)> known = campaign.Program!.NewEffects;
+            for (int index = first; index < campaign.Activities.Length && !known.ContainsKey(earlier.Graph.Id); index++)
+            {
+                if (campaign.Graph.Activities[index].Awaited
+                    .FirstOrDefault(one => one.IsForEffect && !HasSameEffect(campaign, one.Activity, earlier))
+                    is { IsForEffect: true } cause)
+                {
+                    known[earlier.Graph.Id] = (index, cause.Activity);
+                }
+            }
+        }
     }
 
     /// <summary>The same task array where it last ran among the resumed campaigns, unless it completed.</summary>
@@ -123,7 +147,7 @@ internal sealed class ReuseFinder(
         FindFailedArray(campaign, index) is var (earlier, old)
         && new Fingerprint(campaign, index, protocol(), isForResume: true)
             .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true))
-        && CheckOrderingDependencies(campaign, campaign.Graph.Activities[index], earlier) is null
+        && CheckOrderingDependencies(campaign, index, earlier) is null
             ? new ResumedAttempt(new ActivityId(earlier.Graph.Id, old), earlier.Activities[old].Attempt) : null;
 
     private static bool IsRepeatable(ActivitySpec spec) =>
@@ -195,7 +219,7 @@ internal sealed class ReuseFinder(
             fingerprint ??= new(campaign, index, protocol(), ignoresUserPaths);
             Fingerprint before = new(earlier, old, protocol(), ignoresUserPaths);
             string? refusal = fingerprint.Matches(before)
-                ? CheckOrderingDependencies(campaign, spec, earlier) : fingerprint.ChangesSince(before);
+                ? CheckOrderingDependencies(campaign, index, earlier) : fingerprint.ChangesSince(before);
             if (state == ActivityState.Completed)
             {
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
@@ -229,21 +253,40 @@ internal sealed class ReuseFinder(
     }
 
     // A dependency without data implies a side effect, which no digest captures.
-    private static string? CheckOrderingDependencies(CampaignRecord campaign, ActivitySpec spec, CampaignRecord earlier)
+    private string? CheckOrderingDependencies(CampaignRecord campaign, int index, CampaignRecord earlier)
     {
+        ActivitySpec spec = campaign.Graph.Activities[index];
         foreach (string name in spec.After.Count == 0 ? []
             : spec.After.Except(spec.Inputs.Select(input => (input.Ref as DataRef.Output)?.Activity ?? "")))
         {
-            bool isSameRun = campaign.Graph.TryFind(name, out int parent) && earlier.Graph.TryFind(name, out int old)
-                && earlier.Activities[old].State == ActivityState.Completed
-                && ResultOrigin.Of(campaign, parent).IsSameRun(ResultOrigin.Of(earlier, old));
-            if (!isSameRun && campaign.Graph.Activities[parent].Expansion is null)
+            if (!HasSameEffect(campaign, name, earlier))
             {
                 return $"it runs after '{Printable.Of(name)}', which ran again";
             }
         }
 
-        return null;
+        return campaign.Program is { } program && program.NewEffects.TryGetValue(earlier.Graph.Id, out var effect)
+            && effect.From <= index
+                ? $"its program has awaited '{Printable.Of(effect.Cause)}' before it, which ran again" : null;
+    }
+
+    // Repeating an unchanged set-up restores the effect that it had.
+    private bool HasSameEffect(CampaignRecord campaign, string name, CampaignRecord earlier)
+    {
+        if (!campaign.Graph.TryFind(name, out int index) || campaign.Graph.Activities[index].Expansion is not null)
+        {
+            return true;
+        }
+
+        if (!earlier.Graph.TryFind(name, out int old) || earlier.Activities[old].State != ActivityState.Completed)
+        {
+            return false;
+        }
+
+        return campaign.Graph.Activities[index].RunsEachTime && protocol() >= ProtocolVersion.SafeStops
+            ? new Fingerprint(campaign, index, protocol(), isForResume: true)
+                .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true))
+            : ResultOrigin.Of(campaign, index).IsSameRun(ResultOrigin.Of(earlier, old));
     }
 
     private string? CheckOrigin(ResultOrigin origin, ActivitySpec spec)

@@ -92,6 +92,8 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             Declaration = 0,
             Horizon = 0,
             Awaited = [],
+            RunsEachTime = false,
+            IsCleanUp = false,
             IsUnsigned = false,
             Provided = null,
             Delegated = new DelegatedAttempt(Order.Activity, Order.Attempt)

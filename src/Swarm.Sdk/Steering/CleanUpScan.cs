@@ -1,0 +1,32 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Swarm.Sdk.Functions.Code;
+
+namespace Swarm.Sdk.Steering;
+
+/// <summary>Tells whether the program has code that may add steps after a stop, which the swarm then waits for.</summary>
+internal static class CleanUpScan
+{
+    private static readonly Lazy<bool> s_hasAny = new(() => Assembly.GetEntryAssembly()?.GetTypes()
+        .SelectMany(type => type.GetMethods(Closures.OwnMembers)).Any(CleansUp) == true);
+
+    internal static bool HasAny => s_hasAny.Value;
+
+    // The compiler turns a 'finally' that awaits into a clause that catches everything, and puts another such clause
+    // around the whole of an async method.
+    private static bool CleansUp(MethodInfo method)
+    {
+        ExceptionHandlingClause[] clauses = [.. method.GetMethodBody()?.ExceptionHandlingClauses ?? []];
+        return clauses.Count(CatchesStop) > (method.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine)) ? 1 : 0)
+            || clauses.Any(clause => clause.Flags == ExceptionHandlingClauseOptions.Finally && HasOwnCall(method, clause));
+    }
+
+    private static bool CatchesStop(ExceptionHandlingClause clause) =>
+        clause.Flags == ExceptionHandlingClauseOptions.Filter || (clause.Flags == ExceptionHandlingClauseOptions.Clause
+            && clause.CatchType!.IsAssignableFrom(typeof(CampaignStoppedException)));
+
+    // The clauses of 'foreach', 'lock' and 'using' call only .NET.
+    private static bool HasOwnCall(MethodInfo method, ExceptionHandlingClause clause) => ProgramStatement.AllOf(method)
+        .Where(one => clause.HandlerOffset <= one.Start && one.Start < clause.HandlerOffset + clause.HandlerLength)
+        .SelectMany(one => one.Calls).Any(call => !call.Module.Name.StartsWith("System.", StringComparison.Ordinal));
+}
