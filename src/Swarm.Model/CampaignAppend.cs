@@ -29,4 +29,7 @@ public sealed record CampaignAppend(CampaignId Campaign, int Number, long Writer
 
     /// <summary>Whether a step was refused, so that the campaign stops safely and then fails.</summary>
     public bool Stops { get; init; }
+
+    /// <summary>The activities that the program has added while the exception which ends it was on its way.</summary>
+    public IReadOnlyList<string> CleanUps { get; init; } = [];
 }

@@ -21,6 +21,7 @@ internal static class AppendCodec
         Message = append.Message,
         HasCleanUp = append.HasCleanUp,
         Stops = append.Stops,
+        CleanUps = { append.CleanUps },
     }.ToByteArray();
 
     /// <summary>Decodes an append. <see cref="Appender"/> validates its activities.</summary>
@@ -41,6 +42,7 @@ internal static class AppendCodec
             Message = Printable.Of(wire.Message, MaxMessageLength),
             HasCleanUp = wire.HasCleanUp,
             Stops = wire.Stops,
+            CleanUps = [.. wire.CleanUps],
         };
         return problems.Count == 0 ? append : throw new CampaignInvalidException(problems);
     }

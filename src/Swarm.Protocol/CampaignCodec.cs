@@ -70,6 +70,7 @@ public static class CampaignCodec
         piece.Launch = LaunchCodec.Encode(graph.Settings.Launch);
         piece.StopAfterFailures = graph.Settings.StopAfterFailures;
         piece.KeepsResults = graph.Settings.KeepsResults;
+        piece.Continues = graph.Settings.Continues?.Text ?? "";
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

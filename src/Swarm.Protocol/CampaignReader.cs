@@ -17,6 +17,7 @@ internal sealed class CampaignReader
     private static readonly uint s_name = Tag(V1.Campaign.NameFieldNumber);
     private static readonly uint s_activity = Tag(V1.Campaign.ActivitiesFieldNumber);
     private static readonly uint s_file = Tag(V1.Campaign.FilesFieldNumber);
+    private static readonly uint s_continues = Tag(V1.Campaign.ContinuesFieldNumber);
     private static readonly uint s_resume = Tag(V1.Campaign.ResumeFromFieldNumber);
     private static readonly uint s_kept = Tag(V1.Campaign.KeptAtSiteFieldNumber);
     private static readonly uint s_launch = Tag(V1.Campaign.LaunchFieldNumber);
@@ -147,6 +148,10 @@ internal sealed class CampaignReader
         {
             _settings = _settings with { KeepsResults = input.ReadBool() };
         }
+        else if (tag == s_continues)
+        {
+            _settings = _settings with { Continues = ReadEarlier(input.ReadString()) };
+        }
         else if (tag == s_open)
         {
             _settings = _settings with { IsOpen = input.ReadBool() };
@@ -161,7 +166,7 @@ internal sealed class CampaignReader
         }
         else if (tag == s_resume)
         {
-            ReadResumeFrom(input.ReadString());
+            _settings = _settings with { ResumeFrom = ReadEarlier(input.ReadString()) ?? _settings.ResumeFrom };
         }
         else
         {
@@ -183,17 +188,20 @@ internal sealed class CampaignReader
         }
     }
 
-    private void ReadResumeFrom(string text)
+    private CampaignId? ReadEarlier(string text)
     {
         if (CampaignId.TryParse(text, out CampaignId earlier))
         {
-            _settings = _settings with { ResumeFrom = earlier };
+            return earlier;
         }
-        else if (text.Length > 0)
+
+        if (text.Length > 0)
         {
             Add($"it resumes '{Printable.Of(text)}', which is not a campaign id",
                 "'swarm campaign list' shows the ids");
         }
+
+        return null;
     }
 
     private void AddFile(V1.CarriedFile file)

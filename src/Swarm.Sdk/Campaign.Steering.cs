@@ -8,6 +8,7 @@ public sealed partial class Campaign
 {
     private int _sent;
     private OpenCampaign? _open;
+    private ChangeMarkers? _markers;
 
     // Its first steps are frozen then, so a second try would open another campaign with only the later ones.
     private ExceptionDispatchInfo? _failedOpening;
@@ -72,6 +73,32 @@ public sealed partial class Campaign
 #pragma warning restore CA2007
     }
 
+    /// <summary>
+    /// Marks an edit that must not apply to what has happened: <c>if (c.HasChanged("grid")) { … } else { … }</c>.
+    /// </summary>
+    /// <remarks>Keep the old code for as long as you continue the campaign. This adds the step <c>changed-NAME</c>.</remarks>
+    /// <param name="name">The name of the edit.</param>
+    /// <returns>False while the program replays steps from before the edit; true afterwards, and in a new run.</returns>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
+    public bool HasChanged(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Scheduler.TakeFloor();
+        lock (Gate)
+        {
+            if (_markers is null)
+            {
+                using ProgramTurn.SdkScope sdk = ProgramTurn.EnterSdk();
+                string? id = _open?.Run.Id ?? Authoring.CampaignFreezer.FixedIdOf(this);
+#pragma warning disable VSTHRD002 // The program must get no result meanwhile.
+                _markers = ChangeMarkers.ReadAsync(this, id).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+            }
+
+            return _markers.IsTrue($"changed-{name}", _open?.Graph);
+        }
+    }
+
     internal static SwarmException AddedTooLate(string step) => new(
         ErrorCode.UnknownActivity,
         $"'{Printable.Of(step, 60)}' is not in the dispatched campaign. Do not leave it out with --until. To add "
@@ -115,7 +142,19 @@ public sealed partial class Campaign
         });
     }
 
+    /// <summary>The activities that the program has added while an exception was on its way through it.</summary>
+    internal string[] AddedOnTheWayOf(Exception? fatal) =>
+    [
+        .. from step in _activities
+           where step.Draft is { RunsEachTime: false, StartsOnce: false, AddedAfter: { } thrown } && IsIn(fatal, thrown)
+           from name in step.Draft.SentAs ?? []
+           select name,
+    ];
+
     internal void MarkSent() => _sent = _activities.Count;
+
+    private static bool IsIn(Exception? outer, Exception thrown) =>
+        outer is not null && (outer == thrown || IsIn(outer.InnerException, thrown));
 
     private OpenCampaign Open()
     {

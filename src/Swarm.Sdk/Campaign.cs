@@ -286,6 +286,7 @@ public sealed partial class Campaign
     {
         Activity activity = new(this, draft);
         Scheduler.TakeFloor();
+        activity.Draft.AddedAfter = _open is null ? null : Steering.CaughtFailures.LastThrown;
         lock (Gate)
         {
             _activities.Add(activity);

@@ -143,6 +143,14 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
         : trace.CanRetry ? Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}")
         : ResumeStep();
 
+    /// <summary>How an edited program goes on; none for that of a trigger.</summary>
+    internal NextStep[] ContinueStep()
+    {
+        string command = ResumeCommand.AfterEdit(context.CommandLine, trace.Id, context.AgentFlag);
+        string text = $"Keep all that has finished, and go on with the corrected program{ResumeCommand.NoteOn(command)}";
+        return ResumeCommand.IsOfTrigger(context.CommandLine) ? [] : [new(text, command)];
+    }
+
     internal NextStep ResumeStep()
     {
         if (ResumeCommand.IsOfPegasus(context.CommandLine))

@@ -28,7 +28,7 @@ internal static class ProgramRule
                 Evidence = trace.HasMessages ? AnalysisScope.Line(trace.ProgramFailure) : AnalysisScope.NoMessage,
                 Details = ["Its unfinished steps were canceled."],
                 Micros = scope.Now,
-                NextSteps = [scope.ResumeStep()],
+                NextSteps = [.. scope.ContinueStep(), scope.ResumeStep()],
             };
         }
 
@@ -52,11 +52,11 @@ internal static class ProgramRule
     // Only the owner and operators get the campaign's command line.
     private static Finding OfAbsent(AnalysisScope scope)
     {
-        string command = scope.Context.Waits.FirstOrDefault(wait => wait.IsForProgram)?.Command
-            ?? ResumeCommand.ToContinue("", scope.Trace.Id);
+        Sdk.Views.CampaignWait? wait = scope.Context.Waits.FirstOrDefault(one => one.IsForProgram);
+        string command = wait?.Command ?? ResumeCommand.ToContinue("", scope.Trace.Id);
         return new Finding(Absent, Severity.Warning, "The campaign's program is not running")
         {
-            Evidence = "it was interrupted, or has been silent for a minute",
+            Evidence = wait?.Reason ?? "it was interrupted, or has been silent for a minute",
             Details = ["The steps so far still run, but the campaign gets no further ones and cannot end."],
             Micros = scope.Now,
             NextSteps =

@@ -17,6 +17,9 @@ internal sealed record CampaignLaunch(
     /// <summary>The campaign to resume; null for none.</summary>
     internal string? Resume { get; init; }
 
+    /// <inheritdoc cref="Sdk.Authoring.LaunchRequest.Continues"/>
+    internal string? Continues { get; init; }
+
     /// <summary>The folder that gets the results; null for none.</summary>
     internal string? Results { get; init; }
 

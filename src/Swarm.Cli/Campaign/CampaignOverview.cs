@@ -103,6 +103,12 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
                 ? ("run what failed again", $"swarm campaign retry {ShellWords.Quote(id)}{context.AgentFlag}")
                 : ($"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", resume);
             bool isFutile = ResumeCommand.IsOfTrigger(line) && summary.Program == ProgramState.Failed;
+            string edited = ResumeCommand.AfterEdit(line, id, context.AgentFlag);
+
+            // A resume that has met a finished measurement names the campaign to continue in its error.
+            bool goesOn = summary.Program != ProgramState.None && !ResumeCommand.IsOfTrigger(line)
+                && !report.Activities.Any(one => one.Code == ErrorCode.AlreadyStarted);
+            overview.Lines("", "after a fix, keep all that has finished and go on", goesOn ? [edited] : []);
             overview.Lines("", title, isFutile ? [] : [command]);
         }
 

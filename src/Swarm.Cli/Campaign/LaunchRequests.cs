@@ -21,6 +21,7 @@ internal static class LaunchRequests
             ProgramArguments = launch.Arguments,
             ProgramFile = launch.File,
             IsForTrigger = launch.IsForTrigger,
+            Continues = launch.Continues,
             CommandOptions = [.. flags.Following.Where(word => word.StartsWith("--", StringComparison.Ordinal))],
             CommandLine = CommandLineOf(flags),
             Sources = isPlan ? [] : SourcesOf(launch.File, flags.Profiles),

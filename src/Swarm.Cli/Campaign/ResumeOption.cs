@@ -3,14 +3,19 @@ using Swarm.Sdk.Authoring;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>The option <c>--resume [CAMPAIGN]</c>.</summary>
+/// <summary>The options <c>--resume [CAMPAIGN]</c> and <c>--continue [CAMPAIGN]</c>.</summary>
 internal static class ResumeOption
 {
-    private const string Name = "--resume";
-
-    internal static Option<string?> Create() => new(Name)
+    internal static Option<string?> Create() => new(ResumeCommand.Resume)
     {
         Description = "Reuse the unchanged results of an earlier campaign; by default your last one of this name",
+        HelpName = "CAMPAIGN",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    internal static Option<string?> CreateContinue() => new(ResumeCommand.Continue)
+    {
+        Description = "Go on with an edited program: its finished steps stand, and the new code applies from now on",
         HelpName = "CAMPAIGN",
         Arity = ArgumentArity.ZeroOrOne,
     };
@@ -26,7 +31,7 @@ internal static class ResumeOption
     /// </summary>
     internal static string[] Disambiguate(string[] args)
     {
-        int at = Array.IndexOf(args, Name);
+        int at = Array.FindIndex(args, word => word is ResumeCommand.Resume or ResumeCommand.Continue);
         return at >= 0 && args.Take(at).Contains("run") && !args.Take(at).Contains("--")
             && args[(at + 1)..] is [var next, ..] && !ResumeCommand.IsCampaign(next)
                 ? [.. args[..(at + 1)], CampaignResume.Last, .. args[(at + 1)..]]

@@ -26,6 +26,9 @@ internal static class RunCommand
         /// <summary>The campaign to resume; null for none.</summary>
         internal string? Resume { get; init; }
 
+        /// <summary>The campaign whose finished steps stand; null for none.</summary>
+        internal string? Continues { get; init; }
+
         /// <summary>Whether the campaign is only planned.</summary>
         internal bool IsDryRun { get; init; }
 
@@ -59,8 +62,9 @@ internal static class RunCommand
             Description = "Run every activity, even if a cached result exists",
         };
         Option<string?> resume = ResumeOption.Create();
+        Option<string?> continues = ResumeOption.CreateContinue();
         Option<bool> dryRun =
-            new("--dry-run") { Description = "Run nothing; with --resume, say what would run and why" };
+            new("--dry-run") { Description = "Run nothing; with --resume or --continue, say what is kept" };
         Option<bool> detach = new("--detach")
         {
             Description = "Print the campaign's id and exit; a program that awaits its steps goes on in the swarm",
@@ -77,7 +81,7 @@ internal static class RunCommand
         return binder.Bind(
             pegasus.AddTo(PipelineFlags.AddTo(new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
             {
-                file, id, resume, results, dryRun, detach, cancel, fresh,
+                file, id, resume, continues, results, dryRun, detach, cancel, fresh,
                 replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
             })),
             parsed =>
@@ -93,6 +97,7 @@ internal static class RunCommand
                 {
                     NoReuse = parsed.GetValue(fresh),
                     Resume = ResumeOption.Read(parsed, resume),
+                    Continues = ResumeOption.Read(parsed, continues),
                     IsDryRun = parsed.GetValue(dryRun),
                     IsDetached = parsed.GetValue(detach),
                     Results = parsed.GetValue(results),
@@ -102,16 +107,18 @@ internal static class RunCommand
             },
             RunAsync,
             options => options.File,
-            options => options.IsDryRun || !ProgramFile.Is(options.File.Name) ? null : LaunchOf(options, []));
+            options => options is { IsDryRun: false, Continues: null } && ProgramFile.Is(options.File.Name)
+                ? LaunchOf(options, []) : null);
     }
 
-    private static CampaignLaunch LaunchOf(Options options, IReadOnlyList<AgentAddress> agents)
+    internal static CampaignLaunch LaunchOf(Options options, IReadOnlyList<AgentAddress> agents)
     {
         string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
         return CampaignLaunch.Of(options.File, mode, options.Id, options.Arguments, agents) with
         {
             NoReuse = options.NoReuse,
             Resume = options.Resume,
+            Continues = options.Continues,
             Results = options.Results,
             ReadsInPlace = true,
         };
@@ -122,6 +129,10 @@ internal static class RunCommand
         { Resume: not null, NoReuse: true } =>
             throw new FormatException(
                 "--resume reuses earlier results and --no-reuse forbids that. Use only one of them."),
+        { Continues: not null } and ({ Resume: not null } or { NoReuse: true }) => throw new FormatException(
+            "--continue keeps all finished steps. Leave out --resume and --no-reuse."),
+        { Continues: not null } when !ProgramFile.Is(options.File.Name) =>
+            throw new FormatException("--continue is for a C# program that awaits its steps. Use --resume."),
         { IsDetached: true, Results: not null } => throw new FormatException(
             "--detach does not wait for results. Leave out --results, and later run 'swarm data get CAMPAIGN DIR'."),
         { IsDetached: true, CancelOnExit: true } =>
@@ -135,6 +146,17 @@ internal static class RunCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         context.Terminal.WriteMessage(options.Warnings);
+        if (options.Continues is not null)
+        {
+            (Options? next, int code) = await ContinueCheck.RunAsync(options, context, cancellationToken);
+            if (next is null)
+            {
+                return code;
+            }
+
+            options = next;
+        }
+
         if (options.IsDryRun)
         {
             context.Terminal.WriteMessage("Dry run: nothing is submitted.");

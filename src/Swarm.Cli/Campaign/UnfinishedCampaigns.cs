@@ -109,7 +109,7 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
     private string Describe(string id, ProgramWatch.Standing standing)
     {
         string command = ResumeCommand.ToContinue(LaunchRequests.CommandLineOf(context.Pipeline), _first!);
-        string resume = ResumeCommand.Of(LaunchRequests.CommandLineOf(context.Pipeline), id, true, context.AgentFlag);
+        string resume = ResumeCommand.AfterEdit(LaunchRequests.CommandLineOf(context.Pipeline), id, context.AgentFlag);
         return standing switch
         {
             ProgramWatch.Standing.Closed => Interrupted(id),
@@ -118,7 +118,7 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
             _ => $"Campaign {id} stays open without its program; the steps so far still run."
                 + $"\n  {(WasRefused ? "after a fix that keeps those" : "continue it")}"
                 + $"{ResumeCommand.NoteOn(command)}: {command}"
-                + (WasRefused ? $"\n  after any other fix, cancel it and run: {resume}" : "")
+                + (WasRefused ? $"\n  after any other fix: {resume}" : "")
                 + $"\n  cancel it:   swarm campaign cancel {id}{context.AgentFlag}",
         };
     }

@@ -34,7 +34,7 @@ internal sealed class NameSource(CommandContext context)
         {
             return (option?.Name ?? command.Arguments.FirstOrDefault()?.Name, given.Length) switch
             {
-                ("--resume", _) or ("CAMPAIGN", 0) => await CampaignsAsync(word, limit.Token),
+                ("--resume" or "--continue", _) or ("CAMPAIGN", 0) => await CampaignsAsync(word, limit.Token),
                 ("--step", _) => await StepsAsync(campaign, limit.Token),
                 ("--on", _) or ("AGENT", _) => await AgentsAsync(limit.Token),
                 ("NAME", 0) when path is "swarm agent evict" or "swarm agent pardon" => await AgentsAsync(limit.Token),

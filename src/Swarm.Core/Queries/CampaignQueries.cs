@@ -76,6 +76,14 @@ public sealed class CampaignQueries
     public bool IsExcused(int index) => _campaign.Program?.Excused.Contains(index) == true
         && _campaign.Activities[index].State is ActivityState.Failed or ActivityState.Canceled;
 
+    /// <summary>Whether an activity's end stands if an edited program continues the campaign.</summary>
+    public bool Stands(int index) => StandingSteps.Include(_campaign, index);
+
+    /// <summary>The first completed activity that has cleaned up without a declared set-up; null for none.</summary>
+    public string? LooseCleanUp => Graph.Activities.Where((step, index) => !step.RunsEachTime
+            && StandingSteps.IsCleanUp(_campaign, index) && _campaign.Activities[index].State == ActivityState.Completed)
+        .FirstOrDefault()?.Name;
+
     public int Count(ActivityState state) => _campaign.Count(state);
 
     /// <summary>The checkpoints that later attempts would start from.</summary>

@@ -101,6 +101,9 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool StartsOnce { get; set; }
 
+    /// <summary>The last exception that had passed through the code which added it; null for none.</summary>
+    internal Exception? AddedAfter { get; set; }
+
     internal bool RunsEachTime { get; set; }
 
     internal Pause? Pause { get; init; }

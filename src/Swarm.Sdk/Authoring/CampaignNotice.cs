@@ -42,6 +42,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <inheritdoc cref="FrozenCampaign.ContinuesAfter"/>
     public long ContinuesAfter { get; set; }
 
+    /// <summary>What the check of an edited program has found; null for any other run.</summary>
+    public Steering.RehearsalReport? Rehearsal { get; set; }
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -66,21 +69,27 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>Whether the program is to exit instead of waiting.</summary>
     internal static bool IsDetached => Environment.GetEnvironmentVariable(ModeVariable) == DetachMode;
 
+    /// <summary>Whether the campaign is only checked.</summary>
+    internal static bool IsPlan => Environment.GetEnvironmentVariable(ModeVariable) == PlanMode;
+
     /// <summary>Whether the campaign is only checked, by a command that uses no agent.</summary>
-    internal static bool IsPlanWithoutAgent => Environment.GetEnvironmentVariable(ModeVariable) == PlanMode
-        && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(AgentLocator.AgentVariable));
+    internal static bool IsPlanWithoutAgent =>
+        IsPlan && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(AgentLocator.AgentVariable));
 
     /// <summary>In plan mode, sends the campaign to the parent process and exits with 0.</summary>
     internal static async Task PlanAndExitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        if (Environment.GetEnvironmentVariable(ModeVariable) == PlanMode
-            && Environment.GetEnvironmentVariable(PipeVariable) is { Length: > 0 } pipe)
+        if (IsPlan && Environment.GetEnvironmentVariable(PipeVariable) is { Length: > 0 } pipe)
         {
             await SendAsync(pipe, Of(frozen, frozen.Bytes.Length), frozen.Bytes, cancellationToken)
                 .ConfigureAwait(false);
             Environment.Exit(ExitCode.Done);
         }
     }
+
+    /// <summary>Tells the parent process that an edited program has passed its check.</summary>
+    internal static Task ReportAsync(Steering.RehearsalReport report) => SendAsync(
+        Environment.GetEnvironmentVariable(PipeVariable)!, new("", "", "", 0) { Rehearsal = report }, default, default);
 
     /// <summary>In detach mode, exits instead of waiting for a campaign.</summary>
     internal static void ExitIfDetached()

@@ -45,9 +45,12 @@ internal static class CampaignResume
                 + "--id, or none.");
         }
 
-        graph = CampaignGraph.Create(
-            graph.Id, graph.Name, graph.Activities, graph.Files,
-            graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
+        CampaignSettings settings = graph.Settings with
+        {
+            ResumeFrom = CampaignId.Parse(id),
+            Continues = LaunchRequest.OfProcess.Continues is { } past ? CampaignId.Parse(past) : null,
+        };
+        graph = CampaignGraph.Create(graph.Id, graph.Name, graph.Activities, graph.Files, settings);
         bool isIdle = earlier.Program == ProgramState.Absent && earlier.Running == 0;
         string[] unfinished = earlier.Id != id || earlier.State.IsFinal() || isIdle ? []
             : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel "

@@ -27,6 +27,9 @@ internal sealed record LaunchRequest
     /// <summary>Whether the campaign becomes the template of a trigger.</summary>
     public bool IsForTrigger { get; set; }
 
+    /// <summary>The campaign whose past stands: as the user has named it for the check, and then its id.</summary>
+    public string? Continues { get; set; }
+
     /// <summary>What the program needs besides if an agent runs it; else null.</summary>
     public HostedLaunch? Hosted { get; set; }
 

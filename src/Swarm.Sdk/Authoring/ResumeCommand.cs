@@ -3,44 +3,20 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>The command that resumes or continues a campaign: the one that started it, without its secrets.</summary>
 internal static class ResumeCommand
 {
-    private const string Resume = "--resume";
+    internal const string Resume = "--resume";
+    internal const string Continue = "--continue";
 
     /// <summary>The command, with its options in the order in which they were typed.</summary>
     /// <param name="commandLine">The <see cref="LaunchRecord.CommandLine"/>; empty if it is not known.</param>
     /// <param name="campaign">The campaign's id.</param>
     /// <param name="hasResumed">Whether it resumed another, so that a <c>--rerun</c> was not its program's.</param>
     /// <param name="agentFlag">What reaches the same agent, for a command line that is not known.</param>
-    internal static string Of(string commandLine, string campaign, bool hasResumed, string agentFlag)
-    {
-        if (IsOfPegasus(commandLine))
-        {
-            return ShellWords.Join(WordsOf(commandLine));
-        }
+    internal static string Of(string commandLine, string campaign, bool hasResumed, string agentFlag) =>
+        With(Resume, commandLine, campaign, hasResumed, agentFlag);
 
-        string[] words = WordsOf(commandLine);
-        string[] own = [.. words.TakeWhile(word => word != "--")];
-        if (!IsRun(own))
-        {
-            return $"swarm campaign run FILE {Resume} {ShellWords.Quote(campaign)}{agentFlag}";
-        }
-
-        List<string> kept = [];
-        for (int i = 0; i < own.Length; i++)
-        {
-            string name = own[i].Split('=')[0];
-            if (name is Resume or "--id" || (name == "--rerun" && hasResumed))
-            {
-                bool hasValue = name == own[i] && i + 1 < own.Length && (name != Resume || IsCampaign(own[i + 1]));
-                i += hasValue ? 1 : 0;
-            }
-            else if (name != "--no-reuse")
-            {
-                kept.Add(own[i]);
-            }
-        }
-
-        return ShellWords.Join([.. kept, Resume, campaign, .. words.Skip(own.Length)]);
-    }
+    /// <summary>The same command for an edited program that keeps the past of the campaign.</summary>
+    internal static string AfterEdit(string commandLine, string campaign, string agentFlag) =>
+        With(Continue, commandLine, campaign, hasResumed: true, agentFlag);
 
     /// <summary>The command that continues an open campaign whose program is not running.</summary>
     /// <param name="commandLine">The <see cref="LaunchRecord.CommandLine"/>; empty if it is not known.</param>
@@ -69,6 +45,39 @@ internal static class ResumeCommand
     /// <summary>What to add to the text that introduces a command, if a secret was removed from it.</summary>
     internal static string NoteOn(string command) =>
         command.Contains("***", StringComparison.Ordinal) ? " (fill in each ***)" : "";
+
+    private static string With(string option, string commandLine, string campaign, bool hasResumed, string agentFlag)
+    {
+        if (IsOfPegasus(commandLine))
+        {
+            return ShellWords.Join(WordsOf(commandLine));
+        }
+
+        string[] words = WordsOf(commandLine);
+        string[] own = [.. words.TakeWhile(word => word != "--")];
+        if (!IsRun(own))
+        {
+            return $"swarm campaign run FILE {option} {ShellWords.Quote(campaign)}{agentFlag}";
+        }
+
+        List<string> kept = [];
+        for (int i = 0; i < own.Length; i++)
+        {
+            string name = own[i].Split('=')[0];
+            if (name is Resume or Continue or "--id" || (name == "--rerun" && hasResumed))
+            {
+                bool hasValue = name == own[i] && i + 1 < own.Length
+                    && (name is not (Resume or Continue) || IsCampaign(own[i + 1]));
+                i += hasValue ? 1 : 0;
+            }
+            else if (name != "--no-reuse")
+            {
+                kept.Add(own[i]);
+            }
+        }
+
+        return ShellWords.Join([.. kept, option, campaign, .. words.Skip(own.Length)]);
+    }
 
     private static bool IsRun(string[] words) => words.SkipWhile(word => word != "campaign").Contains("run");
 

@@ -100,11 +100,11 @@ internal sealed class AppendSender
     }
 
     /// <summary>Makes the next append the last.</summary>
-    internal void Close(ProgramState state, string message, IReadOnlyList<string> handled)
+    internal void Close(ProgramState state, string message, IReadOnlyList<string> handled, string[] cleanUps)
     {
         lock (_lock)
         {
-            _closing ??= _last with { State = state, Message = message, Handled = handled };
+            _closing ??= _last with { State = state, Message = message, Handled = handled, CleanUps = cleanUps };
             _wake.TrySetResult();
         }
     }
@@ -224,6 +224,7 @@ internal sealed class AppendSender
                 Canceled = isFree ? Drain(_canceled) : [],
                 Handled = _closing?.Handled ?? (isFree ? Drain(_handled) : []),
                 HasCleanUp = _keepsSeen && CleanUpScan.HasAny,
+                CleanUps = _keepsSeen ? _closing?.CleanUps ?? [] : [],
                 Stops = _mustStop,
                 Message = _mustStop ? _refusal!.Message : _closing?.Message ?? "",
             };

@@ -11,9 +11,14 @@ namespace Swarm.Sdk.Steering;
 /// </summary>
 internal static class CaughtFailures
 {
+    private static readonly AsyncLocal<Exception> s_lastThrown = new();
+
     static CaughtFailures() => AppDomain.CurrentDomain.FirstChanceException += OnThrown;
 
-    /// <summary>Makes sure that the exceptions are seen in which <c>Result</c> and <c>Wait</c> wrap a failure.</summary>
+    /// <summary>The last exception that was thrown in the calling branch of the program.</summary>
+    internal static Exception? LastThrown => s_lastThrown.Value;
+
+    /// <summary>Makes sure that all exceptions are seen from now on.</summary>
     internal static void Watch() => RuntimeHelpers.RunClassConstructor(typeof(CaughtFailures).TypeHandle);
 
     /// <summary>Whether the program has caught that very exception, or has read it from its task.</summary>
@@ -22,6 +27,9 @@ internal static class CaughtFailures
 
     private static void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
     {
+        s_lastThrown.Value = thrown.Exception;
+
+        // 'Result' and 'Wait' wrap a failure.
         if (thrown.Exception is AggregateException wrapper)
         {
             foreach (StepException failure in wrapper.InnerExceptions.OfType<StepException>())

@@ -7,10 +7,16 @@ namespace Swarm.Sdk.Steering;
 /// <summary>Tells whether the program has code that may add steps after a stop, which the swarm then waits for.</summary>
 internal static class CleanUpScan
 {
-    private static readonly Lazy<bool> s_hasAny = new(() => Assembly.GetEntryAssembly()?.GetTypes()
-        .SelectMany(type => type.GetMethods(Closures.OwnMembers)).Any(CleansUp) == true);
+    private static readonly Lazy<bool> s_hasAny = new(() => Methods.Any(CleansUp));
 
     internal static bool HasAny => s_hasAny.Value;
+
+    /// <summary>Whether the program declares a set-up.</summary>
+    internal static bool HasSetUp => Methods.SelectMany(MethodCode.MembersOf)
+        .Any(one => one.Member is { Name: nameof(Campaign.SetUpAsync) } call && call.DeclaringType == typeof(Campaign));
+
+    private static IEnumerable<MethodInfo> Methods =>
+        Assembly.GetEntryAssembly()?.GetTypes().SelectMany(type => type.GetMethods(Closures.OwnMembers)) ?? [];
 
     // The compiler turns a 'finally' that awaits into a clause that catches everything, and puts another such clause
     // around the whole of an async method.

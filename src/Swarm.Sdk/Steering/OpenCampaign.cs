@@ -19,6 +19,7 @@ internal sealed class OpenCampaign
     private readonly OpenDraft _draft;
     private readonly Replay _replay;
     private readonly AppendSender? _sender;
+    private readonly Rehearsal? _rehearsal;
     private readonly Deliveries _deliveries;
     private readonly HashSet<string> _warned = [];
     private readonly List<CarriedFile> _files = [];
@@ -32,12 +33,14 @@ internal sealed class OpenCampaign
     internal OpenCampaign(Campaign campaign, Opening opening)
     {
         (_campaign, _draft, _replay, Run) = (campaign, opening.Draft, opening.Replay, opening.Run);
+        _rehearsal = opening.Rehearsal;
+        CaughtFailures.Watch();
         TimeProvider time = Run.Client.Connection.Time;
         ProgramClient client = new(Run.Client, opening.Last.Campaign);
         _warned.UnionWith(Run.Warnings);
         _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
         _deliveries = new(campaign.Scheduler, _replay, Stop);
-        Ends = new(_deliveries, () => _draft.Graph!, new(opening.EarlierEnds, () => _draft.Graph!));
+        Ends = new(_deliveries, () => _draft.Graph!, new(opening.Known, () => _draft.Graph!));
         Ends.Spare(_draft.Graph!.Activities.Where(step => step.RunsEachTime).Select(step => step.Name));
         _sender?.Dropped += Ends.Refuse;
         Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
@@ -55,6 +58,9 @@ internal sealed class OpenCampaign
 
     /// <summary>Whether <see cref="CloseAsync"/> has been called.</summary>
     internal bool IsClosed { get; private set; }
+
+    /// <summary>The steps that the program has sent.</summary>
+    internal CampaignGraph Graph => _draft.Graph!;
 
     internal StepEnds Ends { get; }
 
@@ -135,8 +141,8 @@ internal sealed class OpenCampaign
 
             ThrowIfStopped();
             IsClosed = true;
-            _sender?.Close(
-                failure is null ? ProgramState.Completed : ProgramState.Failed, failure ?? "", Ends.Handled(fatal));
+            ProgramState end = failure is null ? ProgramState.Completed : ProgramState.Failed;
+            _sender?.Close(end, failure ?? "", Ends.Handled(fatal), _campaign.AddedOnTheWayOf(fatal));
         }
 
         await _sending.ConfigureAwait(false);
@@ -168,7 +174,16 @@ internal sealed class OpenCampaign
             }),
         ];
         Ends.Spare(latest.Where(step => step.IsCleanUp || step.RunsEachTime).Select(step => step.Name));
-        ActivitySpec[] steps = _replay.FindNew(latest);
+        if (_rehearsal?.Check(latest, Ends) == true)
+        {
+            ProgramExit.Remove(this);
+#pragma warning disable VSTHRD002 // The program must not go on.
+            CampaignNotice.ReportAsync(_rehearsal.Report()).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+            ProgramExit.Exit(ExitCode.Done);
+        }
+
+        ActivitySpec[] steps = _rehearsal is null ? _replay.FindNew(latest) : [];
         AwaitedStep[] awaited = _deliveries.TakeAwaited();
         if (steps is [var first, ..] && first.Name == graph.Latest[0].Name)
         {
@@ -253,8 +268,17 @@ internal sealed class OpenCampaign
         ActivityState state = default;
         await foreach (CampaignEvent change in Run.ReadEventsAsync(0, withValues: true).ConfigureAwait(false))
         {
-            Ends.OnEvent(change);
+            if (_rehearsal?.Shows(change) != false)
+            {
+                Ends.OnEvent(change);
+            }
+
             state = change.State;
+            if (change.Number >= _rehearsal?.Recorded.LastChange)
+            {
+                Ends.Stop(new SwarmException(ErrorCode.Canceled, "The program waits for a step that has not finished."));
+                return;
+            }
         }
 
         Ends.Stop(new SwarmException(ErrorCode.Canceled, $"Campaign {Run.Id} was {$"{state}".ToLowerInvariant()}."));
@@ -270,7 +294,7 @@ internal sealed class OpenCampaign
             {
                 Run.Client.Connection.OnNote?.Invoke(
                     $"Note: nothing new runs until the program has added '{Printable.Of(expected.Name, 60)}' again. "
-                    + "If it neither sleeps nor computes, it has taken another path; stop it, and use --resume.");
+                    + "If it neither sleeps nor computes, it has taken another path; stop it, and use --continue.");
                 return;
             }
         }

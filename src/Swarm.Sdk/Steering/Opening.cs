@@ -18,8 +18,11 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
     /// <summary>The first steps if they were not submitted, because the campaign exists; else null.</summary>
     internal FrozenCampaign? Repeated { get; private init; }
 
-    /// <inheritdoc cref="RecordedProgram.EarlierEnds"/>
-    internal IReadOnlyList<long> EarlierEnds { get; private init; } = [];
+    /// <summary>The campaign as it was read; null if it is new and resumes none.</summary>
+    internal RecordedProgram? Known { get; private init; }
+
+    /// <summary>Set if the program only replays a campaign, to see whether it can continue it.</summary>
+    internal Rehearsal? Rehearsal { get; private init; }
 
     /// <exception cref="SwarmException">The steps are invalid, or the campaign cannot be continued.</exception>
     internal static async Task<Opening> OfAsync(Campaign campaign, SwarmClient? given)
@@ -37,6 +40,11 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
             frozen = await new Handover(campaign, frozen).FreezeAsync(given).ConfigureAwait(false);
         }
 
+        if (CampaignNotice.IsPlan && campaign.Launch.Continues is not null)
+        {
+            return await RehearseAsync(campaign, given ?? SwarmClient.Connect(), draft, frozen).ConfigureAwait(false);
+        }
+
         await CampaignNotice.PlanAndExitAsync(frozen, default).ConfigureAwait(false);
         SwarmClient client = given ?? SwarmClient.Connect();
         RecordedProgram? recorded = mayExist ? await ReadAsync(client, id).ConfigureAwait(false) : null;
@@ -45,13 +53,19 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         {
             RequireContinuable(id, recorded, isHandedOver);
         }
+        else if ((await Campaign.WithResumeAsync(frozen, client, default).ConfigureAwait(false)).Graph.Settings
+            is { ResumeFrom: { } earlier, Continues: null })
+        {
+            ProgramClient resumed = new(client, earlier);
+            RequireSetUp(campaign, earlier, await resumed.ReadPastAsync(onlyState: true).ConfigureAwait(false));
+        }
 
         if (isHandedOver)
         {
             await new Handover(campaign, frozen).SendAsync(client, recorded).ConfigureAwait(false);
             if (recorded is { InSwarm: true, State: ProgramState.Absent })
             {
-                SwarmClient.Warn(["the swarm starts the program again as it was submitted, without your later edits"]);
+                SwarmClient.Warn(["the swarm starts the program as it was submitted; after an edit, use --continue"]);
                 await client.RetryCampaignAsync(id.Text, []).ConfigureAwait(false);
             }
 
@@ -77,8 +91,38 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
         {
             IsOpen = recorded?.State != ProgramState.Completed,
             Repeated = recorded is null ? null : frozen,
-            EarlierEnds = known?.EarlierEnds ?? [],
+            Known = known,
         };
+    }
+
+    private static async Task<Opening> RehearseAsync(
+        Campaign campaign, SwarmClient client, OpenDraft draft, FrozenCampaign first)
+    {
+        Rehearsal rehearsal = await Rehearsal.BeginAsync(campaign, client).ConfigureAwait(false);
+        RequireSetUp(campaign, rehearsal.Past, rehearsal.Recorded);
+        Console.SetOut(TextWriter.Null);
+        return new(new(client, rehearsal.Past, ownsClient: false), draft, rehearsal.Replay, new(rehearsal.Past, 0, 0))
+        {
+            IsOpen = false,
+            Repeated = first,
+            Known = rehearsal.Recorded,
+            Rehearsal = rehearsal,
+        };
+    }
+
+    // The step that it has undone would be reused.
+    private static void RequireSetUp(Campaign campaign, CampaignId id, RecordedProgram? earlier)
+    {
+        if (earlier?.LooseCleanUp is { Length: > 0 } step && !campaign.Launch.Pipeline.Rerun.Contains(step)
+            && !CleanUpScan.HasSetUp)
+        {
+            step = Printable.Of(step, 200);
+            throw new SwarmException(
+                ErrorCode.CampaignConflict,
+                $"Campaign {id} has cleaned up with '{step}', so an earlier step may be undone, such as opening a "
+                + "shutter. Declare the two, so that each run has both: await using var _ = await c.SetUpAsync(open, "
+                + $"() => close). If '{step}' undoes nothing, add --rerun {ShellWords.Quote(step)}.");
+        }
     }
 
     // A campaign that has begun goes on as far as it can.
@@ -129,7 +173,8 @@ internal sealed record Opening(CampaignRun Run, OpenDraft Draft, Replay Replay, 
                 ? $"has its program in the swarm. Follow it with 'swarm campaign watch {id}'"
             : recorded.State is ProgramState.Failed or ProgramState.Canceled
                 ? $"{(recorded.State == ProgramState.Failed ? "has failed" : "was canceled")}, and cannot be "
-                    + $"continued. Run the file with --resume {id} in place of --id, which reuses its completed steps"
+                    + $"continued under its id. Run the file with --continue {id} in place of --id, which keeps its "
+                    + "finished steps"
             : null;
         if (problem is not null)
         {

@@ -10,9 +10,9 @@ namespace Swarm.Sdk.Steering;
 internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
 {
     private readonly Lock _lock = new();
-    private readonly Queue<RecordedStep> _expected = new(recorded?.Steps ?? []);
+    private readonly Queue<RecordedStep> _expected = new(recorded?.Required ?? []);
     private readonly Dictionary<string, long> _missing =
-        (recorded?.Steps ?? []).ToDictionary(step => step.Name, step => step.Declaration, StringComparer.Ordinal);
+        (recorded?.Required ?? []).ToDictionary(step => step.Name, step => step.Declaration, StringComparer.Ordinal);
 
     private (string Step, string Place)? _firstNew;
 
@@ -74,7 +74,7 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
                 }
             }
 
-            if (added is [var first, ..] && recorded?.State == ProgramState.Completed)
+            if (added is [var first, ..] && recorded is { State: ProgramState.Completed, IsPast: false })
             {
                 throw Stop($"it adds {Name(first.Name)}{Place()}, which the first run did not");
             }
@@ -97,6 +97,10 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
         }
     }
 
+    /// <summary>The error of an edited program that would change a step which stands.</summary>
+    internal SwarmException OtherArguments(string step) =>
+        Stop($"its finished step {Name(step)}{Place()} has another command line, value or input");
+
     private static string Name(string step) => $"'{Printable.Of(step, 60)}'";
 
     // The await that sends a step is on the stack.
@@ -108,7 +112,9 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
     private SwarmException Stop(string difference) => new(
         ErrorCode.CampaignConflict,
         $"The program cannot continue campaign {id}, because it takes another path: {difference}. Nothing new has "
-        + "run. It must not decide by the clock, by an unseeded Random or by a file that changes; get those from a "
-        + $"step, and a timeout from .Within(…). After an edit, cancel the campaign and run the file with "
-        + $"--resume {id}.");
+        + "run. " + (recorded?.IsPast == true
+            ? "To apply the edit from now on, put it under if (c.HasChanged(\"NAME\")), which is false while the past "
+                + $"replays, and keep the old code for that. To compute the past again, use --resume {id}."
+            : $"After an edit, run the file with --continue {id} in place of --id. Otherwise the program decides by "
+                + "the clock, an unseeded Random or a file that changes; get those from a step."));
 }

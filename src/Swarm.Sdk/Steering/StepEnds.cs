@@ -132,6 +132,7 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
                 return;
             }
 
+            change = resumed.AsItWas(change);
             _lastCause = change.State is ActivityState.Failed or ActivityState.Canceled ? change : _lastCause;
             if (_ends.TryAdd(name, (change, _lastCause ?? change)) && _waiting.Remove(name, out List<Waiter>? waiters))
             {
@@ -193,7 +194,6 @@ internal sealed class StepEnds(Deliveries deliveries, Func<CampaignGraph> graph,
         }
         else if (end.State != ActivityState.Completed)
         {
-            CaughtFailures.Watch();
             CampaignEvent cause = CauseOf(end);
             waiter.Failure = StepException.Of(
                 cause == end ? cause.Activity! : waiter.Step,

@@ -16,25 +16,12 @@ internal sealed class ProgramClient(SwarmClient client, CampaignId campaign)
 
     /// <summary>All pages of what the program has added, as one; null if the campaign does not exist.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or the campaign is another user's.</exception>
-    internal async Task<RecordedProgram?> ReadAsync(bool onlyState, CancellationToken cancellationToken)
-    {
-        V1.ProgramPage whole = new();
-        try
-        {
-            V1.ProgramRequest request = new() { Campaign = campaign.Text, OnlyState = onlyState };
-            await foreach (V1.ProgramPage page in client
-                .StreamAsync((c, r, o) => c.ReadProgram(r, o), request, cancellationToken).ConfigureAwait(false))
-            {
-                whole.MergeFrom(page);
-            }
-        }
-        catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign)
-        {
-            return null;
-        }
+    internal Task<RecordedProgram?> ReadAsync(bool onlyState, CancellationToken cancellationToken) =>
+        ReadAsync(new V1.ProgramRequest { Campaign = campaign.Text, OnlyState = onlyState }, cancellationToken);
 
-        return new(whole);
-    }
+    /// <summary>The same for a program that is to resume or continue the campaign.</summary>
+    internal Task<RecordedProgram?> ReadPastAsync(bool onlyState) =>
+        ReadAsync(new V1.ProgramRequest { Campaign = campaign.Text, OnlyState = onlyState, AsPast = true }, default);
 
     /// <summary>Uploads some files and then appends. It waits through an outage for as long as a watch does.</summary>
     /// <returns>The agent's warnings.</returns>
@@ -107,4 +94,23 @@ internal sealed class ProgramClient(SwarmClient client, CampaignId campaign)
             request,
             failure => failure is SwarmException { Code: var code } && ExitCode.Of(code) == ExitCode.Unreachable,
             cancellationToken);
+
+    private async Task<RecordedProgram?> ReadAsync(V1.ProgramRequest request, CancellationToken cancellationToken)
+    {
+        V1.ProgramPage whole = new();
+        try
+        {
+            await foreach (V1.ProgramPage page in client
+                .StreamAsync((c, r, o) => c.ReadProgram(r, o), request, cancellationToken).ConfigureAwait(false))
+            {
+                whole.MergeFrom(page);
+            }
+        }
+        catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign)
+        {
+            return null;
+        }
+
+        return new(whole) { IsPast = request.AsPast };
+    }
 }

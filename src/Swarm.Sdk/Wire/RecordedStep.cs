@@ -4,4 +4,5 @@ namespace Swarm.Sdk.Wire;
 /// <param name="Name">The name of its activity.</param>
 /// <param name="Declaration">See <see cref="ActivitySpec.Declaration"/>.</param>
 /// <param name="Horizon">See <see cref="ActivitySpec.Horizon"/>.</param>
-internal sealed record RecordedStep(string Name, long Declaration, long Horizon);
+/// <param name="Decision">Its <see cref="StepDecision"/> if the campaign was read as a past.</param>
+internal sealed record RecordedStep(string Name, long Declaration, long Horizon, long Decision);

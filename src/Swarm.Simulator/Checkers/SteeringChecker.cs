@@ -43,13 +43,13 @@ internal sealed class SteeringChecker
 
         foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(one => one.Change))
         {
-            wrong ??= Follow(_campaigns[change.Campaign], queries.Find(change.Campaign)!, change);
+            wrong ??= Follow(_campaigns[change.Campaign], queries.Find(change.Campaign)!, change, queries.Protocol);
         }
 
         return wrong;
     }
 
-    private static string? Follow(History history, CampaignQueries campaign, CampaignChange change)
+    private static string? Follow(History history, CampaignQueries campaign, CampaignChange change, int protocol)
     {
         CampaignGraph graph = campaign.Graph;
         if (change.Activity < 0)
@@ -66,7 +66,8 @@ internal sealed class SteeringChecker
             }
 
             history.Holder = change.State.IsOpen() ? (change.Agent!.Value, change.Attempt) : null;
-            if (history.IsOpen && change.State.IsFinal())
+            bool staysOpen = change.State == ActivityState.Failed && protocol >= ProtocolVersion.SafeStops;
+            if (history.IsOpen && change.State.IsFinal() && !staysOpen)
             {
                 (history.IsOpen, history.End) = (false, change.State == ActivityState.Completed ? null : change.State);
             }

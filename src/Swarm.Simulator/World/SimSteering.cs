@@ -96,6 +96,11 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
             }
 
             bool isNew = seen.Progress == default && header.Program.IsOpen;
+            if (header.Program is { IsInSwarm: true, State: ProgramState.Absent } && seen.Progress != header.Program)
+            {
+                world.Clock.After(PaceMicros, () => GiveUp(id));
+            }
+
             (seen.Progress, seen.Size) = (header.Program, header.Activities);
             foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(one => one.Change)
                 .Where(one => one.Campaign == id && one.Activity >= 0 && one.State.IsFinal()))
@@ -143,6 +148,16 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
                 State = seen.Fails ? ProgramState.Failed : ProgramState.Completed,
                 Handled = [.. awaited.Where(name => seen.Ends[name] != ActivityState.Completed)],
             };
+    }
+
+    // The campaign of a program that has failed in the swarm stays open until its owner acts.
+    private void GiveUp(CampaignId id)
+    {
+        if (_campaigns[id].Progress.State == ProgramState.Absent)
+        {
+            Send(null, new LogEntry.CampaignCanceled(id, ""));
+            world.Clock.After(10 * PaceMicros, () => GiveUp(id));
+        }
     }
 
     private void Start(CampaignId id, SimAgent? host, Attempt? attempt)

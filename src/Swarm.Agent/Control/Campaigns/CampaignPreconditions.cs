@@ -25,10 +25,10 @@ internal static class CampaignPreconditions
         }
 
         if (reading.Protocol < ProtocolVersion.SeenResults
-            && graph.Latest.Any(activity => activity
-                is not { Horizon: 0, Awaited.Count: 0, RunsEachTime: false, IsCleanUp: false }))
+            && (graph.Settings.Continues is not null || graph.Latest.Any(activity => activity
+                is not { Horizon: 0, Awaited.Count: 0, RunsEachTime: false, IsCleanUp: false })))
         {
-            throw NeedsUpgrade(reading, "the set-up and the records of a program");
+            throw NeedsUpgrade(reading, "a program that has a set-up or continues after an edit");
         }
 
         RequireKeepers(graph, owner, reading);

@@ -72,8 +72,7 @@ internal sealed class ProgramRequestHandler(
     internal async IAsyncEnumerable<V1.ProgramPage> ReadAsync(
         V1.ProgramRequest request, CampaignOwner caller, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        bool keepsSeen = false;
-        (CampaignGraph graph, CampaignHeader header, (CampaignGraph, long)[] resumed) = await reader.QueryAsync(
+        (V1.ProgramPage first, CampaignGraph graph, EarlierEnds? earlier, long[] kinds) = await reader.QueryAsync(
             (core, _) =>
             {
                 // A new id may be the beginning of another, or a name.
@@ -82,32 +81,41 @@ internal sealed class ProgramRequestHandler(
                         ? CampaignSelector.Campaign(core.Queries, id.Text)
                         : throw new SwarmException(ErrorCode.UnknownCampaign, "there is no campaign with this id");
                 CampaignAccess.Require(caller, found, "continue it");
-                keepsSeen = core.Queries.Protocol >= ProtocolVersion.SeenResults;
-                return (found.Graph, found.Header, EarlierEnds.ResumedBy(core.Queries, found));
+                ProgramProgress program = found.Header.Program;
+                V1.ProgramPage state = new()
+                {
+                    State = (V1.ProgramState)program.State,
+                    Appends = program.Appends,
+                    Writer = program.Writer,
+                    InSwarm = program.IsInSwarm,
+                    Name = found.Graph.Name,
+                    LastChange = found.Header.LastChange,
+                    KeepsSeen = core.Queries.Protocol >= ProtocolVersion.SeenResults,
+                    LooseCleanUp = request.AsPast ? found.LooseCleanUp ?? "" : "",
+                };
+                return (state, found.Graph, request.OnlyState ? null : new EarlierEnds(core.Queries, found),
+                    request is { AsPast: true, OnlyState: false } ? EarlierEnds.KindsIn(found) : []);
             },
             cancellationToken);
-        yield return new V1.ProgramPage
-        {
-            State = (V1.ProgramState)header.Program.State,
-            Appends = header.Program.Appends,
-            Writer = header.Program.Writer,
-            InSwarm = header.Program.IsInSwarm,
-            Name = graph.Name,
-            LastChange = header.LastChange,
-            KeepsSeen = keepsSeen,
-        };
-        if (request.OnlyState)
+        yield return first;
+        if (earlier is null)
         {
             yield break;
         }
 
-        foreach (ActivitySpec[] steps in graph.Activities.Where(one => one.Declaration != 0).Chunk(PageSize))
+        foreach ((int Index, ActivitySpec Item)[] steps in
+            graph.Activities.Index().Where(one => one.Item.Declaration != 0).Chunk(PageSize))
         {
             yield return new V1.ProgramPage
             {
-                Steps = { steps.Select(step => step.Name) },
-                Declarations = { steps.Select(step => step.Declaration) },
-                Horizons = { steps.Select(step => step.Horizon) },
+                Steps = { steps.Select(step => step.Item.Name) },
+                Declarations = { steps.Select(step => step.Item.Declaration) },
+                Horizons = { steps.Select(step => step.Item.Horizon) },
+                Decisions =
+                {
+                    steps.Where(_ => request.AsPast)
+                        .Select(step => kinds[step.Index] == 1 ? StepDecision.Of(step.Item) : kinds[step.Index]),
+                },
             };
         }
 
@@ -116,9 +124,9 @@ internal sealed class ProgramRequestHandler(
             yield return new V1.ProgramPage { Files = { files.Select(ActivityWriter.Write) } };
         }
 
-        foreach (long[] ends in EarlierEnds.In(resumed, watch).Chunk(PageSize))
+        foreach (V1.ProgramPage page in earlier.ToPages(watch))
         {
-            yield return new V1.ProgramPage { EarlierEnds = { ends } };
+            yield return page;
         }
     }
 

@@ -16,11 +16,14 @@ internal static class TraceEncoder
         ActivityKinds kinds = ActivityKinds.Of(graph);
         int known = Enumerable.Range(0, from).Select(kinds.IndexOf).DefaultIfEmpty(-1).Max() + 1;
         V1.ActivityColumnPage page = new();
+        AwaitedStep? latest = graph.Activities.Take(from).SelectMany(one => one.Awaited).LastOrDefault();
         for (int i = from, bytes = 0; i < graph.Activities.Count; i++)
         {
             ActivitySpec spec = graph.Activities[i];
+            latest = spec.Awaited is [.., var last] ? last : latest;
+            int[] parents = ParentsOf(graph, i, latest);
             int kind = kinds.IndexOf(i);
-            bytes += (spec.Automatic == AutomaticLimits.None ? 48 : 72) + (3 * graph.Parents(i).Length)
+            bytes += (spec.Automatic == AutomaticLimits.None ? 48 : 72) + (3 * parents.Length)
                 + (MaxUtf8BytesPerChar * (kind == known
                     ? kinds.NameOf(i).Length + spec.Name.Length + spec.Plugin.Length : spec.Name.Length));
             if (bytes > PageBytes && i > from)
@@ -46,12 +49,8 @@ internal static class TraceEncoder
 
             page.Names.Add(spec.Name);
             page.Kinds.Add(kind);
-            page.ParentCounts.Add(graph.Parents(i).Length);
-            foreach (int parent in graph.Parents(i))
-            {
-                page.Parents.Add(parent);
-            }
-
+            page.ParentCounts.Add(parents.Length);
+            page.Parents.AddRange(parents);
             page.MilliCores.Add(spec.Resources.MilliCores);
             page.MemoryBytes.Add(spec.Resources.MemoryBytes);
             page.Gpus.Add(spec.Resources.Gpus);
@@ -60,6 +59,20 @@ internal static class TraceEncoder
         }
 
         return page;
+    }
+
+    // The first step after some awaits follows them all. Further ones follow the last, so the edges grow with the steps.
+    private static int[] ParentsOf(CampaignGraph graph, int index, AwaitedStep? latest)
+    {
+        ActivitySpec spec = graph.Activities[index];
+        int[] parents = graph.Parents(index).ToArray();
+        IEnumerable<AwaitedStep> awaited = spec.Awaited.Count > 0 ? spec.Awaited
+            : latest is { } only && spec is { Horizon: > 0, Hook: null } && parents.Length == 0 ? [only] : [];
+        return
+        [
+            .. parents.Union(awaited.Select(one => graph.TryFind(one.Activity, out int found) ? found : index)
+                .Where(found => found < index)),
+        ];
     }
 
     /// <summary>Reports are shared, and an old log has a failure's message with its secrets.</summary>

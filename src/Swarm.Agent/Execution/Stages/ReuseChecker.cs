@@ -14,7 +14,8 @@ namespace Swarm.Agent.Execution.Stages;
 
 /// <summary>
 /// Checks what the log cannot know about an earlier result: that the outside inputs are unchanged and that the outputs
-/// still exist. If so, the attempt adopts the outputs. No input is copied and no program is started.
+/// still exist. If so, the attempt adopts the outputs. No input is copied and no program is started. In a campaign that
+/// continues another, the result stands whatever has changed since.
 /// </summary>
 internal sealed class ReuseChecker(
     DataFabric fabric,
@@ -47,8 +48,11 @@ internal sealed class ReuseChecker(
         {
             environment = await environments.ResolveAsync(
                 attempt.Order, attempt.Pins, _ => attempt.ReportStagingAsync(""), cancellationToken);
-            reason = await CheckOwnerAndHostAsync(attempt.Spec, candidate, environment, cancellationToken)
-                ?? await FindChangedInputAsync(attempt, candidate, transfers, cancellationToken);
+            reason = await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error
+                    ? $"the owner of {candidate.Activity.Campaign} is not trusted: {error}"
+                : attempt.Order.Graph.Settings.Continues is not null && !candidate.ChecksHost ? null
+                : CheckHost(attempt.Spec, candidate, environment)
+                    ?? await FindChangedInputAsync(attempt, candidate, transfers, cancellationToken);
             adopted = reason is null
                 ? await AdoptAsync(attempt, publish, candidate, transfers, cancellationToken) : null;
         }
@@ -83,17 +87,8 @@ internal sealed class ReuseChecker(
         return new AttemptResult(reused.WithWarning(publish.KeptWarning)) { Items = adopted.Items };
     }
 
-    private async Task<string?> CheckOwnerAndHostAsync(
-        ActivitySpec spec,
-        ReuseCandidate candidate,
-        ResolvedEnvironment environment,
-        CancellationToken cancellationToken)
+    private string? CheckHost(ActivitySpec spec, ReuseCandidate candidate, ResolvedEnvironment environment)
     {
-        if (await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error)
-        {
-            return $"the owner of {candidate.Activity.Campaign} is not trusted: {error}";
-        }
-
         // The log does not ask for this check if it found the result in a resumed campaign.
         if (!candidate.ChecksHost && !spec.IsRepeatable)
         {

@@ -40,6 +40,8 @@ internal sealed partial class CampaignLedger
         if (_protocol >= ProtocolVersion.SafeStops)
         {
             program.HasCleanUp |= append.HasCleanUp;
+            program.CleanUps.UnionWith(IndexesOf(campaign, append.CleanUps));
+            program.Unwanted.UnionWith(IndexesOf(campaign, [.. append.Canceled, .. append.Handled]));
             _finder.FollowAwaits(campaign, first);
 
             // A program that only waits makes no progress, and is still not what its hosts have died of.
@@ -125,6 +127,21 @@ internal sealed partial class CampaignLedger
                 CloseProgram(campaign, end, change.Message, applied);
             }
         }
+    }
+
+    /// <summary>Ends a step at once if the program has gone on without its result in the past that it continues.</summary>
+    private bool HasEndedInPast(CampaignRecord campaign, int index, ApplyResult applied)
+    {
+        if (campaign.Graph.Activities[index] is not { IsForced: false } step || _finder.PastOf(campaign) is not { } past
+            || StandingSteps.Find(past, step) is not { } old
+            || past.Activities[old].State is not (ActivityState.Failed or ActivityState.Canceled))
+        {
+            return false;
+        }
+
+        campaign.Program!.Unwanted.Add(index);
+        Withdraw(campaign, [index], $"it did not complete in {past.Graph.Id}, and its program went on", applied);
+        return true;
     }
 
     // The resume goes on in its place, so no program will close it. The steps that have begun still finish.

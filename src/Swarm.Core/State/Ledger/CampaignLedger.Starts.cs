@@ -87,6 +87,16 @@ internal sealed partial class CampaignLedger
         {
             remedy = $"; it starts at most once, so go on with --resume {rival}";
         }
+        else if (_protocol >= ProtocolVersion.SafeStops && campaign.Program is not null)
+        {
+            string name = campaign.Graph.Activities[index].Name;
+            CampaignRecord? done = _finder.ResumedBy(campaign).FirstOrDefault(
+                one => one.Graph.TryFind(name, out int old) && one.Activities[old].State == ActivityState.Completed);
+            remedy = done is null || done == _finder.PastOf(campaign)
+                ? $"; it starts at most once, unless you run the file with --continue {campaign.Graph.Id} --rerun "
+                    + Printable.Of(name)
+                : $"; to keep its result and use the new code from now on, run the file with --continue {done.Graph.Id}";
+        }
 
         ChangeReason reason = new(ErrorCode.AlreadyStarted, FailureMessage.AfterCause(cause.Message, remedy))
         {

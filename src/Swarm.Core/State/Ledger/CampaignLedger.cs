@@ -1078,6 +1078,7 @@ internal sealed partial class CampaignLedger
     {
         if (HookTransitions.IsHeld(campaign, index)
             || IsHeldByOutage(campaign, index)
+            || HasEndedInPast(campaign, index, applied)
             || Reuse.Intercept(campaign, index, applied)
             || IsStartRefused(campaign, index, applied)
             || IsHeldByPause(campaign, index, applied)

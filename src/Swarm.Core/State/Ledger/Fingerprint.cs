@@ -11,6 +11,7 @@ internal sealed class Fingerprint
 {
     private const int MaxNamed = 3;
     private const string MissingItems = "the missing items of a block";
+    private const string OutputOf = "the output of ";
     private const string Code = "its code";
 
     private readonly CallKey? _call;
@@ -89,6 +90,10 @@ internal sealed class Fingerprint
     internal bool Matches(Fingerprint other) =>
         _unknown.Count + other._unknown.Count == 0 && _parts.SequenceEqual(other._parts);
 
+    /// <summary>Whether the outputs of other activities that both read are known and equal.</summary>
+    internal bool ReadsSameOutputs(Fingerprint other) =>
+        _unknown.Count + other._unknown.Count == 0 && OutputsRead().SequenceEqual(other.OutputsRead());
+
     /// <summary>Whether a part differs that is known in both.</summary>
     internal bool DiffersFrom(Fingerprint other) => _parts.Except(other._parts).Concat(other._parts.Except(_parts))
         .Any(part => !_unknown.Contains(part.Name) && !other._unknown.Contains(part.Name));
@@ -146,6 +151,9 @@ internal sealed class Fingerprint
         string Replace(string word) => word.IndexOf(UserPaths.Folder, StringComparison.Ordinal) is >= 0 and int at
             && _stagedNames.TryGetValue(word[at..], out string? name) ? $"{word[..at]}\0{name}" : word;
     }
+
+    private IEnumerable<(string, Digest)> OutputsRead() =>
+        _parts.Where(part => part.Name.StartsWith(OutputOf, StringComparison.Ordinal));
 
     private string SourceOf(ActivityInput input) => _stagedNames.ContainsKey($"{input.Ref}") ? "" : $"{input.Ref}";
 
@@ -207,7 +215,7 @@ internal sealed class Fingerprint
         }
         else if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer))
         {
-            string name = $"the output of '{Printable.Of(output.Activity)}'";
+            string name = $"{OutputOf}'{Printable.Of(output.Activity)}'";
             if (MissingInputs.IsMissing(campaign, index, producer))
             {
                 _parts.Add((name, MissingInputs.Marker.Digest));

@@ -32,6 +32,12 @@ internal sealed class ProgramRecord
     /// </summary>
     internal SortedDictionary<int, (Attempt Attempt, byte[] Value)> FirstValues { get; } = [];
 
+    /// <summary>The activities that it has canceled, or whose cancellation by a user it has handled.</summary>
+    internal SortedSet<int> Unwanted { get; } = [];
+
+    /// <summary>The activities that it has added while the exception which ended it was on its way.</summary>
+    internal SortedSet<int> CleanUps { get; } = [];
+
     /// <summary>Whether it has code that may add steps after a safe stop.</summary>
     internal bool HasCleanUp { get; set; }
 
@@ -52,13 +58,15 @@ internal sealed class ProgramRecord
             .AddSorted(FirstValues, (index, first) => to.Add(index).Add(first.Attempt.Number).Add(first.Value));
 
         // It is the last part of a campaign's image, which under protocol 24 ends here.
-        if (HasCleanUp || Stop is not null || NewEffects.Count > 0)
+        if (HasCleanUp || Stop is not null || NewEffects.Count + Unwanted.Count + CleanUps.Count > 0)
         {
             to.AddTagged(
                 (1, HasCleanUp, () => to.Add(true)),
                 (2, Stop is not null, () => to.Add((int)Stop!.End).Add(Stop.Reason).Add(Stop.DueMicros)),
                 (3, NewEffects.Count > 0,
-                    () => to.AddSorted(NewEffects, (id, effect) => to.Add(id).Add(effect.From).Add(effect.Cause))));
+                    () => to.AddSorted(NewEffects, (id, effect) => to.Add(id).Add(effect.From).Add(effect.Cause))),
+                (4, Unwanted.Count > 0, () => to.AddEach(Unwanted, index => to.Add(index))),
+                (5, CleanUps.Count > 0, () => to.AddEach(CleanUps, index => to.Add(index))));
         }
     }
 
@@ -79,8 +87,11 @@ internal sealed class ProgramRecord
         {
             from.Tagged(
                 (1, () => program.HasCleanUp = from.Flag()),
-                (2, () => program.Stop = new((ProgramState)from.UpTo((int)ProgramState.Canceled), from.Text(), from.Int64())),
-                (3, () => from.Each(() => program.NewEffects.Add(from.Campaign(), (Index(), from.Text())))));
+                (2, () => program.Stop =
+                    new((ProgramState)from.UpTo((int)ProgramState.Canceled), from.Text(), from.Int64())),
+                (3, () => from.Each(() => program.NewEffects.Add(from.Campaign(), (Index(), from.Text())))),
+                (4, () => program.Unwanted.UnionWith(from.List(Index))),
+                (5, () => program.CleanUps.UnionWith(from.List(Index))));
         }
 
         return program;

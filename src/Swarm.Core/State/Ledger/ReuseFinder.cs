@@ -45,6 +45,11 @@ internal sealed class ReuseFinder(
         }
     }
 
+    /// <summary>The one of those whose steps stand; null for none.</summary>
+    internal CampaignRecord? PastOf(CampaignRecord campaign) =>
+        campaign is { Graph.Settings.Continues: { } id, Program: not null } && protocol() >= ProtocolVersion.SafeStops
+            ? ResumedBy(campaign).FirstOrDefault(earlier => earlier.Graph.Id == id) : null;
+
     /// <summary>
     /// The result to check for an activity, or null. In a resumed campaign it records why there is none.
     /// </summary>
@@ -82,7 +87,7 @@ internal sealed class ReuseFinder(
         }
 
         string? reason = null;
-        ReuseCheck? check = FindResumed(campaign, index, ref reason)
+        ReuseCheck? check = FindStanding(campaign, index) ?? FindResumed(campaign, index, ref reason)
             ?? (isRepeatable ? FindRepeatable(campaign, index, view) : null);
         if (check is null && ResumedBy(campaign).FirstOrDefault() is { } resumed)
         {
@@ -196,6 +201,20 @@ internal sealed class ReuseFinder(
         return false;
     }
 
+    private ReuseCheck? FindStanding(CampaignRecord campaign, int index)
+    {
+        if (PastOf(campaign) is not { } past || StandingSteps.Find(past, campaign.Graph.Activities[index]) is not { } old
+            || past.Activities[old] is not { State: ActivityState.Completed } source
+            || !new Fingerprint(campaign, index, protocol()).ReadsSameOutputs(new(past, old, protocol()))
+            || CheckOrderingDependencies(campaign, index, past) is not null)
+        {
+            return null;
+        }
+
+        ResultOrigin origin = ResultOrigin.Of(past, old);
+        return CheckOf(campaign, index, origin, source.Holder.Agent, source.Outputs!, checksHost: false);
+    }
+
     // The whole chain counts: a resumed campaign may have been canceled before it reached this activity.
     private ReuseCheck? FindResumed(CampaignRecord campaign, int index, ref string? reason)
     {
@@ -224,7 +243,8 @@ internal sealed class ReuseFinder(
             {
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
                 bool lacksApproval = spec.NeedsApproval && !earlier.Graph.Activities[old].NeedsApproval;
-                refusal ??= lacksApproval ? "it was not approved" : null;
+                refusal ??= lacksApproval ? "it was not approved"
+                    : StandingSteps.IsCleanUp(earlier, old) ? "it was a clean-up, which each run needs" : null;
                 if (spec.NeedsApproval && protocol() >= ProtocolVersion.ExactApprovals)
                 {
                     refusal ??= ApprovalScope.ChangeSince(earlier, campaign, index, protocol());
@@ -273,7 +293,8 @@ internal sealed class ReuseFinder(
     // Repeating an unchanged set-up restores the effect that it had.
     private bool HasSameEffect(CampaignRecord campaign, string name, CampaignRecord earlier)
     {
-        if (!campaign.Graph.TryFind(name, out int index) || campaign.Graph.Activities[index].Expansion is not null)
+        if (!campaign.Graph.TryFind(name, out int index) || campaign.Graph.Activities[index].Expansion is not null
+            || (campaign.Graph.Activities[index].RunsEachTime && PastOf(campaign) == earlier))
         {
             return true;
         }
