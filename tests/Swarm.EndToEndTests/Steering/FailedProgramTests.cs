@@ -46,22 +46,6 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
-    public async Task A_resume_warns_if_it_reuses_a_step_after_an_awaited_effect_that_ran_again()
-    {
-        TestSwarm swarm = await solo.UseAsync();
-        const string Body = """
-            await c.Step("move").Bash($"echo {args[0]}").WaitAsync();
-            await c.Step("look").Bash($"echo > {Out("image")}").WaitAsync();
-            """;
-        (await RunAsync(swarm.Home, Body, "--", "left")).AssertSuccess();
-
-        CommandResult moved = (await RunAsync(swarm.Home, Body, "--resume", "--", "right")).AssertSuccess();
-
-        Assert.Contains("'look' is reused, although the program has awaited 'move'", moved.Error);
-    }
-
-    [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task A_program_that_fails_on_another_path_is_told_so_and_not_advised_to_continue()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -77,7 +61,7 @@ public sealed class FailedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
         CommandResult other = await RunAsync(swarm.Home, Body, "--id", id);
 
         Assert.Equal(ExitCode.Usage, other.ExitCode);
-        Assert.Matches($"(?s)too late.*before it has added 'second'.*run c.cs --resume {id}", other.Error);
+        Assert.Matches($"(?s)too late.*before it has added 'second'.*run c.cs --continue {id}", other.Error);
         Assert.DoesNotContain("continue it", other.Error);
     }
 

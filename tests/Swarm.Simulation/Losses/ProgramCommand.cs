@@ -123,7 +123,7 @@ public sealed class ProgramCommand
             Require(SurvivesKill(), $"a program that makes progress fails at kill {round + 1}");
         }
 
-        // Neither a heartbeat nor a refused append is progress.
+        // Neither a heartbeat nor a refused append is progress. The steps go on without the program.
         int kills = 1;
         while (kills <= limit && Adds([]) && !Adds([Step("step0")]) && SurvivesKill())
         {
@@ -131,8 +131,8 @@ public sealed class ProgramCommand
         }
 
         Require(
-            (kills, Campaign.State) == (limit, ActivityState.Failed),
-            $"a program without progress is {Campaign.State} after {kills + 1} kills");
+            (kills, Campaign.Header.Program.State) == (limit, ProgramState.Absent),
+            $"a program without progress is {Campaign.Header.Program.State} after {kills + 1} kills");
     }
 
     private void Retries()

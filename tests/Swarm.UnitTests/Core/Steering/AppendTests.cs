@@ -26,6 +26,8 @@ public sealed class AppendTests
 
     public static TheoryData<string> Scenarios => [.. ProgramCommand.Cases];
 
+    public static TheoryData<string> Stops => [.. SafeStopCommand.Cases];
+
     private CampaignRecord Campaign => _log.Builder.State.Ledger.Find(s_id)!;
 
     private CampaignAppend Next => new(s_id, Campaign.Program!.Appends + 1, Writer: 7);
@@ -49,6 +51,23 @@ public sealed class AppendTests
     [MemberData(nameof(Scenarios))]
     public void A_simulated_host_does_only_what_the_owner_has_signed(string name) =>
         Assert.Null(Record.Exception(() => ProgramCommand.Run(name)));
+
+    [Theory]
+    [MemberData(nameof(Stops))]
+    public void A_simulated_program_stops_safely_and_its_past_stands(string name) =>
+        Assert.Null(Record.Exception(() => SafeStopCommand.Run(name)));
+
+    [Fact]
+    public void A_snapshot_has_a_stop_and_what_stands()
+    {
+        Open(Step("first"), Step("unwanted"));
+        Append(Next with { HasCleanUp = true, Canceled = ["unwanted"], CleanUps = ["first"] });
+
+        _log.Builder.Read("a", new LogEntry.CampaignCanceled(s_id, "enough") { IsSafe = true });
+
+        Assert.Equal((true, "enough"), (Campaign.IsOpen, Campaign.Program!.Stop?.Reason));
+        _log.AssertSnapshotIsExact();
+    }
 
     [Fact]
     public void Only_the_first_append_of_each_number_counts_and_none_may_be_left_out()
@@ -186,14 +205,14 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public void The_failure_of_the_programs_activity_closes_it()
+    public void The_failure_of_the_programs_activity_leaves_it_open_with_its_steps()
     {
         Open(s_program, Step("first"));
 
         _log.Fail(Campaign, 0);
 
-        Assert.Equal([Failed, Canceled], StatesOf(Campaign));
-        Assert.Equal((Failed, false), (Campaign.State, Campaign.IsOpen));
+        Assert.Equal([Failed, Queued], StatesOf(Campaign));
+        Assert.Equal(ProgramState.Absent, Campaign.Program!.State);
     }
 
     [Fact]
