@@ -9,7 +9,7 @@ public static class OfferedPlugins
 
     /// <summary>
     /// The named built-in plugins, and those in the listed files. An empty list, or the entry <c>built-in</c>, names
-    /// all built-in ones.
+    /// all built-in ones. Every list includes <c>expand</c>, which starts no program.
     /// </summary>
     /// <exception cref="SwarmException">A name is unknown, or a file is not a plugin.</exception>
     public static IReadOnlyList<IActivityPlugin> Of(IReadOnlyList<string> wanted)
@@ -26,7 +26,8 @@ public static class OfferedPlugins
 
         return
         [
-            .. all.Where(plugin => wanted.Count == 0 || wanted.Contains(BuiltIn) || names.Contains(plugin.Name)),
+            .. all.Where(plugin => wanted.Count == 0 || wanted.Contains(BuiltIn) || names.Contains(plugin.Name)
+                || plugin.Name == Expansion.Plugin),
             .. wanted.Where(PluginFile.IsFile).SelectMany(PluginFile.Load),
         ];
     }

@@ -3,8 +3,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Expand;
 
 /// <summary>
-/// Stands for dynamic campaigns among an agent's plugins, so that <c>plugins</c> and <c>allow</c> decide about them.
-/// The agent runs generators and joins itself, because they work on the campaign and not on files.
+/// Stands for dynamic campaigns among an agent's plugins, so that <c>execution.refuseGenerated</c> and <c>allow</c>
+/// decide about them. The agent runs generators and joins itself, because they work on the campaign and not on files.
 /// </summary>
 internal sealed class ExpandPlugin : IActivityPlugin
 {
