@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Swarm.Model;
 using Swarm.Plugins.Map;
+using Swarm.Plugins.Python;
 
 namespace Swarm.Plugins.Batch;
 
@@ -13,7 +14,7 @@ internal sealed partial class BatchJobRequest
     private static readonly string[] s_known =
     [
         "nodes", "tasks-per-node", "queue", "partition", "account", "qos", "licenses", "constraint", "reservation",
-        "exclusive", "walltime", "launcher", "shell", "flags", MpiLaunch.Option,
+        "exclusive", "walltime", "launcher", "shell", "flags", "conda", "venv", MpiLaunch.Option,
         "elements", "at-once", "each", "count", MapResumeStore.Option,
     ];
 
@@ -98,7 +99,8 @@ internal sealed partial class BatchJobRequest
             : Function.BundledRuntime.Resolve(arguments);
         string run = enclosure is { IsContainer: true } ? "exec" : JobScript.RunFunction;
         string[] launcher = [.. Words("launcher"), .. JobSignals.TaskPrefixOf(_activity)];
-        return $"{run} {JobScript.Quote([.. launcher, .. enclosure?.Words ?? [], .. program])}";
+        string[] environment = PythonEnvironment.PrefixOf(_activity);
+        return $"{run} {JobScript.Quote([.. launcher, .. enclosure?.Words ?? [], .. environment, .. program])}";
     }
 
     /// <summary>How a job could run code outside its sandbox or container, with the remedy; else null.</summary>
@@ -161,6 +163,11 @@ internal sealed partial class BatchJobRequest
         if (_activity.Options.ContainsKey("shell") && _activity.Arguments.Count > 1)
         {
             _problems.Add("the option shell takes exactly one argument, the whole command line");
+        }
+
+        if (Text("conda").Length > 0 && Text("venv").Length > 0)
+        {
+            _problems.Add("it names a venv and a conda environment; choose one");
         }
     }
 

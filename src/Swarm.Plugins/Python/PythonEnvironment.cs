@@ -44,6 +44,9 @@ internal sealed class PythonEnvironment
         exit 127
         """;
 
+    private const string VenvScript =
+        """VIRTUAL_ENV=$(cd -- "$0" && pwd) && export VIRTUAL_ENV PATH="$VIRTUAL_ENV/bin:$PATH" && exec "$@" """;
+
     private const string NoConda =
         "there is no conda, mamba or micromamba on PATH; install one, or set execution.conda.program";
 
@@ -90,11 +93,7 @@ internal sealed class PythonEnvironment
             }
         }
 
-        if (OptionOf(spec, "conda") is { } conda)
-        {
-            command.AddRange(["/bin/sh", "-c", CondaScript, "conda", conda.Contains('/') ? "-p" : "-n", conda]);
-        }
-
+        command.AddRange(CondaPrefixOf(spec));
         if (OptionOf(spec, "venv") is { } venv)
         {
             string home = Path.GetFullPath(venv, workingDirectory);
@@ -106,6 +105,13 @@ internal sealed class PythonEnvironment
 
         return [.. command, program];
     }
+
+    /// <summary>The words that start any program in an activity's existing conda or virtual environment.</summary>
+    internal static string[] PrefixOf(ActivitySpec spec) =>
+        OptionOf(spec, "venv") is { } venv ? ["/bin/sh", "-c", VenvScript, venv] : CondaPrefixOf(spec);
+
+    private static string[] CondaPrefixOf(ActivitySpec spec) => OptionOf(spec, "conda") is { } conda
+        ? ["/bin/sh", "-c", CondaScript, "conda", conda.Contains('/') ? "-p" : "-n", conda] : [];
 
     /// <summary>Validates an activity's Python options.</summary>
     internal static IEnumerable<string> Check(ActivitySpec activity, params string[] others)

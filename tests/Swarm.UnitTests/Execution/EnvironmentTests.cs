@@ -27,6 +27,7 @@ public sealed class EnvironmentTests
         ["replace tries by .Retry(n)"] = it => it.By("map").ForEach(2).With("tries", "2").Writes("o"),
         ["or write docker://HOST/NAME:TAG"] = it => it.With("container", "biocontainers/samtools:1.19"),
         ["its option conda names no environment file"] = it => it.With("conda", "lab"),
+        ["would replace what .Conda sets"] = it => it.By("slurm").With("conda", "/envs/lab").Conda("bwa"),
         ["'--offline' is not a conda package"] = it => it.Conda("--offline"),
         ["'env.yaml' is not a conda package"] = it => it.Conda("bwa", "env.yaml"),
         ["'/tmp/m' is not the name of a module"] = it => it.Modules("/tmp/m"),

@@ -56,6 +56,11 @@ internal static partial class EnvironmentRules
             yield return "its option conda, module or venv would replace what .Conda or .Modules sets; keep one";
         }
 
+        if (BatchSystems.Include(spec.Plugin) && hasConda && (Has("conda") || Has("venv")))
+        {
+            yield return "its option conda or venv would replace what .Conda sets; keep one";
+        }
+
         if (spec.Plugin == "dask" && Has("scheduler"))
         {
             yield return "the workers of an existing Dask scheduler keep their own environment; remove the option "
