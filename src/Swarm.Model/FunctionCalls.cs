@@ -39,6 +39,9 @@ internal static class FunctionCalls
     /// <summary>What precedes the exception's type, place and message in the last line of standard error.</summary>
     internal const string Threw = "swarm: the function threw ";
 
+    /// <summary>What precedes the exception's properties, as JSON, in the line before <see cref="Threw"/>.</summary>
+    internal const string ThrewWith = "swarm: the exception has ";
+
     /// <summary>What precedes the warning of a successful call in the last line of standard error.</summary>
     internal const string Warned = "swarm: the call has a warning: ";
 

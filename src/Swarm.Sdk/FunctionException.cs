@@ -2,8 +2,8 @@ namespace Swarm.Sdk;
 
 /// <summary>A future has no value, because its activity or an earlier one did not complete.</summary>
 /// <remarks>
-/// If a function threw, <see cref="Exception.InnerException"/> has the type and the message of that exception, but none
-/// of its other properties.
+/// If a function threw, <see cref="Exception.InnerException"/> is a copy of that exception without its stack trace. It
+/// is null if the exception's properties cannot be sent or exceed 1,000 bytes; <see cref="TypeName"/> still names it.
 /// </remarks>
 public sealed class FunctionException : StepException
 {

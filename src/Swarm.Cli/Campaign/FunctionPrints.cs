@@ -95,6 +95,7 @@ internal sealed class FunctionPrints : IAsyncDisposable
 
     // The summary has these lines as the call's failure or warning.
     private static bool IsOfHost(string line) => line.StartsWith(FunctionCalls.Threw, StringComparison.Ordinal)
+        || line.StartsWith(FunctionCalls.ThrewWith, StringComparison.Ordinal)
         || line.StartsWith(FunctionCalls.Warned, StringComparison.Ordinal);
 
     // Control characters would move the cursor of the live display. A progress bar is shown in its last state.

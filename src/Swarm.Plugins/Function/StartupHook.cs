@@ -18,6 +18,7 @@ internal static class StartupHook
 {
     private const string ResultFile = "result.json";
     private const int UsageExitCode = 2;
+    private const int MaxMessageLength = 1000;
 
     // The values of tuples are fields.
     private static readonly JsonSerializerOptions s_json =
@@ -50,8 +51,8 @@ internal static class StartupHook
             string place =
                 frame is null ? "" : $" in {Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()}";
             Console.Error.WriteLine(failure);
-            Console.Error.WriteLine(
-                $"{FunctionCalls.Threw}{failure.GetType()}{place}: {failure.Message.ReplaceLineEndings(" ")}");
+            string message = string.Concat(failure.Message.Take(MaxMessageLength)).ReplaceLineEndings(" ");
+            Console.Error.WriteLine($"{FunctionCalls.Threw}{failure.GetType()}{place}: {message}");
         }
 
         Environment.Exit(code);

@@ -91,7 +91,13 @@ internal static partial class ProcessOutcome
             Location = thrown["place"].Value,
             Output = exception,
         };
-        return Failed(ErrorCode.ExitCode, exception, facts, result with { ErrorTail = result.ErrorTail[..start] });
+
+        // The exception's properties are for the awaiting program, so the message leaves them out.
+        string before = result.ErrorTail[..start].TrimEnd();
+        int last = before.LastIndexOf('\n') + 1;
+        int end = before.AsSpan(last).StartsWith(FunctionCalls.ThrewWith) ? last : before.Length;
+        PluginOutcome failed = Failed(ErrorCode.ExitCode, exception, facts, result with { ErrorTail = before[..end] });
+        return failed with { Facts = failed.Facts.WithOutput(Printable.Of(before[end..], MaxTailLength)) };
     }
 
     private static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, string place)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.Loader;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Hosting;
 
@@ -9,6 +10,7 @@ internal static class ExceptionReport
 {
     private const string FileHint = " A function gets only the files that it takes, captures or names in a string.";
     private const int MaxMessageLength = 1000;
+    private const int MaxReportLength = 16_000;
 
     private static readonly string[] s_ownFrames =
         ["at Swarm.Sdk.Functions.", "at System.Reflection.", "at System.RuntimeMethodHandle.", "at InvokeStub_"];
@@ -27,12 +29,14 @@ internal static class ExceptionReport
         string[] lines = failure.ToString().Split('\n');
         int end = Array.FindLastIndex(
             lines, line => !IsOwn(line) && !line.TrimStart().StartsWith("at System.", StringComparison.Ordinal));
-        error.WriteLine(string.Join('\n', lines.Take(end + 1).Where(line => !IsOwn(line))));
+        lines = [.. lines.Take(end + 1).Where(line => !IsOwn(line)).Select(line => Shorten(line, MaxMessageLength))];
+        error.WriteLine(Shorten(string.Join('\n', lines), MaxReportLength));
         if (item is not null)
         {
             error.WriteLine($"   for the item {Printable.Of(TextOf(item), 200)}");
         }
 
+        WriteProperties(failure, error);
         string message = Printable.Of(failure.Message.ReplaceLineEndings(" "), MaxMessageLength);
         message += failure is DirectoryNotFoundException or FileNotFoundException { FileName: ['/', ..] }
             ? FileHint : "";
@@ -40,6 +44,25 @@ internal static class ExceptionReport
         string? name = type.IsGenericType ? type.Name : type.FullName;
         error.WriteLine($"{FunctionCalls.Threw}{name}{PlaceOf(failure)}: {message}");
     }
+
+    private static void WriteProperties(Exception failure, TextWriter error)
+    {
+        string properties = "null";
+        try
+        {
+            properties = ExceptionProperties.Write(failure);
+        }
+        catch (Exception unfit) when (unfit is not OutOfMemoryException)
+        {
+            error.WriteLine($"An awaiting program gets no InnerException: {Printable.Of(unfit.Message, 300)}");
+        }
+
+        error.WriteLine($"{FunctionCalls.ThrewWith}{properties}");
+    }
+
+    // The frames are at the end.
+    private static string Shorten(string text, int maxLength) =>
+        text.Length <= maxLength ? text : $"{text[..(maxLength / 2)]} … {text[^(maxLength / 2)..]}";
 
     private static string TextOf(object item)
     {
