@@ -104,7 +104,7 @@ public sealed class CampaignGraph
     /// <summary>The first segments of the output paths that are read, by producer. Hooks do not count.</summary>
     internal ILookup<string, string> ReadOutputs => field ??= Activities.Where(reader => reader.Hook is null)
         .SelectMany(reader => reader.Inputs.Skip(ActivityFolders.CountPathInputs(reader)))
-        .Select(input => input.Ref).OfType<DataRef.Output>()
+        .Select(input => input.Ref).OfType<DataRef.Output>().Concat(ProgramReads.In(this))
         .Select(output => (output.Activity, Name: ResultLayout.FirstSegmentOf(output.Path))).Distinct()
         .ToLookup(read => read.Activity, read => read.Name, StringComparer.Ordinal);
 

@@ -6,7 +6,7 @@ namespace Swarm.Model;
 /// </summary>
 /// <param name="Saved">The places that the author gave.</param>
 /// <param name="Read">
-/// The first segments of the paths that other activities read; an empty one stands for all outputs.
+/// The first segments of the paths that other activities or the program read; an empty one stands for all outputs.
 /// </param>
 internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyList<string> Read)
 {

@@ -34,6 +34,11 @@ internal sealed class ProgramClient(SwarmClient client, CampaignId campaign)
         return PersistAsync<IReadOnlyList<string>>(
             async token =>
             {
+                if (append.Files.Any(file => ProgramReads.MarkedBy(file) is not null))
+                {
+                    await StoreNothingAsync().ConfigureAwait(false);
+                }
+
                 await new FileUploader(Link).PutFilesAsync(files, campaign, token).ConfigureAwait(false);
                 V1.AppendRequest request = new();
                 if (bytes.Length > CampaignBytes.MaxInline)
