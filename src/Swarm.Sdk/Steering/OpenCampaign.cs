@@ -141,6 +141,8 @@ internal sealed class OpenCampaign
 
             ThrowIfStopped();
             IsClosed = true;
+            IEnumerable<CarriedFile> marks = ProgramReads.MarksOf(_deliveries.TakeAwaited());
+            _sender?.Add([], marks.Where(mark => !_replay.Files.ContainsKey(mark.Path)), [], []);
             ProgramState end = failure is null ? ProgramState.Completed : ProgramState.Failed;
             _sender?.Close(end, failure ?? "", Ends.Handled(fatal), _campaign.AddedOnTheWayOf(fatal));
         }

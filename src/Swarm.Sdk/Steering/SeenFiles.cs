@@ -35,11 +35,12 @@ internal sealed class SeenFiles(ProgramClient client, Replay replay, Func<Carrie
     internal Task<OutputFile[]> GetAsync(
         DataRef.Output output, bool withContent, Func<Func<OutputFile[], Task>, Task<OutputFile[]>> find) =>
 #pragma warning disable VSTHRD011 // The search needs no particular thread.
-        _seen.GetOrAdd(KeyOf(output, withContent), key => new(() => FindAsync(key, withContent, find))).Value;
+        _seen.GetOrAdd(KeyOf(output, withContent), key => new(() => FindAsync(key, output, withContent, find)))
+            .Value;
 #pragma warning restore VSTHRD011
 
     private async Task<OutputFile[]> FindAsync(
-        string key, bool withContent, Func<Func<OutputFile[], Task>, Task<OutputFile[]>> find)
+        string key, DataRef.Output output, bool withContent, Func<Func<OutputFile[], Task>, Task<OutputFile[]>> find)
     {
         string below = $"{Folder}/{key}.files/";
         CarriedFile[] files = [.. Earlier[key]];
@@ -54,7 +55,7 @@ internal sealed class SeenFiles(ProgramClient client, Replay replay, Func<Carrie
                     : new CarriedFile(below + file.Path, 0, s_nothing, false)),
             ];
             await client.StoreNothingAsync().ConfigureAwait(false);
-            await record(files).ConfigureAwait(false);
+            await record(withContent ? [.. files, ProgramReads.MarkOf(key, output)] : files).ConfigureAwait(false);
         }
 
         return

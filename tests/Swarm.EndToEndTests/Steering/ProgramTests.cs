@@ -71,6 +71,45 @@ public sealed class ProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server")]
+    public async Task An_output_that_the_program_has_read_is_a_result_only_if_it_is_declared_as_one()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            for (int round = 0; round < 2; round++)
+            {
+                await c.Step("small", round).Call(x => x + 1, round);
+                await c.Step("large", round).Call(() => new double[100_000]);
+                await c.Step("text", round).Bash($"echo 1 > {Out("score")}").Output["score"].ReadTextAsync();
+            }
+            await c.Step("train").Bash($"echo 1 | tee {Out("model")} > {Out("loss")}").Output["loss"].ReadTextAsync();
+            await c.Step("ended").Bash($"echo 1 > {Out("frame")}").WaitAsync();
+            await c.Step("named").Bash($"echo 1 > {Result("best.txt")}").Output["best.txt"].ReadTextAsync();
+            await c.Step("square").Map(Enumerable.Range(1, 20), x => x * x);
+            c.Step("unread").Call(() => 1);
+            await c.Step("last").Call(() => 2);
+            """, "--results", "read");
+
+        run.AssertSuccess();
+        Assert.Equal(
+            ["best.txt", "ended/frame", "train/model", "unread/value.json"], ResultsIn(swarm.Home.File("read")));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_exception_of_a_function_keeps_its_properties_also_in_a_replay()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult first = await RunAsync(swarm.Home, """
+            try { await c.Step("fit").Call(int () => throw new Diverged(new string('x', 20_000_000), 0.5)); }
+            catch (FunctionException e) when (e.InnerException is Diverged d) { Console.WriteLine($"= {d.Residual}"); }
+            class Diverged(string message, double residual) : Exception(message) { public double Residual => residual; }
+            """, "--id", "diverged");
+        CommandResult again = await FinishAsync(swarm.Home, ["campaign", "run", "c.cs", "--id", "diverged"]);
+
+        Assert.Equal(["= 0.5", "= 0.5"], [.. LinesOf(first.AssertSuccess()), .. LinesOf(again.AssertSuccess())]);
+        Assert.InRange(first.Output.Length + first.Error.Length, 1, 20_000);
+    }
+
+    [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
     public async Task A_handled_failure_and_a_canceled_step_leave_a_campaign_that_looks_sound()
     {

@@ -37,6 +37,12 @@ internal static partial class Programs
 
     internal static string[] LinesOf(CommandResult run) => Support.FunctionRuns.LinesOf(run);
 
+    /// <summary>The paths of the files in a results folder, without Swarm's record.</summary>
+    internal static IEnumerable<string> ResultsIn(string folder) =>
+        Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(folder, path))
+            .Where(path => !path.StartsWith(".swarm", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+
     internal static string IdOf(CommandResult run) => Announced().Match(run.Error).Groups[1].Value;
 
     internal static Task WaitForLineAsync(ChildProgram run, string start) => Until.HoldsAsync(
