@@ -43,7 +43,7 @@ internal static class Leftovers
     {
         string remedy = activity switch
         {
-            _ when ProgramActivity.Is(activity) => "let a step write it as a Result",
+            _ when ProgramActivity.Is(activity) => "write it inside the program's folder",
             _ when FunctionCalls.IsCall(activity) => ResultAdvice.ForFunction(activity),
             _ when EngineProjects.IsProject(activity) => "write it inside the project's folder",
             _ when EngineProjects.IsEngine(activity.Plugin) => $"add .Writes(NAME), or {EngineProjects.Advice}",

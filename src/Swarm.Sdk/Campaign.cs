@@ -222,6 +222,9 @@ public sealed partial class Campaign
     /// <summary>The swarm's <see cref="SwarmSchemes"/>; null until it has been asked.</summary>
     internal string[]? Schemes { get; set; }
 
+    /// <summary>The agents that the swarm had when it was asked for its <see cref="Schemes"/>.</summary>
+    internal IReadOnlyList<Views.AgentEntry> Agents { get; set; } = [];
+
     /// <summary>Checks the campaign and reads its files, without sending anything.</summary>
     internal Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken) =>
         new CampaignFreezer(this, null) { IsOffline = true }.FreezeAsync(cancellationToken);

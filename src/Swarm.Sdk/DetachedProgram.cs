@@ -6,8 +6,8 @@ namespace Swarm.Sdk;
 /// </summary>
 /// <remarks>
 /// A detached program has only one campaign, and exits where it awaits that campaign's completion. It cannot use
-/// <c>Expand</c>. It finds its files by relative paths or through a <c>UserFile</c>, and a file that it writes is only
-/// a leftover. An agent with <c>execution.refuseGenerated</c> runs neither the program nor its steps.
+/// <c>Expand</c>. It finds its files by relative paths or through a <c>UserFile</c>, and the files that it writes into
+/// its folder are results. An agent with <c>execution.refuseGenerated</c> runs neither the program nor its steps.
 /// </remarks>
 public sealed record DetachedProgram
 {
@@ -19,13 +19,13 @@ public sealed record DetachedProgram
 
     /// <summary>
     /// The files and folders that it gets, from the folder of the campaign file; null for that whole folder. It also
-    /// gets the files that it has named before its first await.
+    /// gets the files that it has named before its first await, and those of its profile.
     /// </summary>
     public IReadOnlyList<string>? Files { get; init; }
 
     /// <summary>
-    /// The plugins that its steps may use. Null allows <c>shell</c>, <c>python</c>, <c>function</c>, <c>map</c>,
-    /// <c>transfer</c> and <c>noop</c>, and those of the profile and of the steps before the first await.
+    /// The plugins that its steps may use. Null allows all built-in ones, and those of the swarm's agents, of the
+    /// profile and of the steps before the first await.
     /// </summary>
     public IReadOnlyList<string>? Plugins { get; init; }
 
@@ -37,11 +37,14 @@ public sealed record DetachedProgram
 
     /// <summary>
     /// The paths at agents and the URIs at or below which its steps may read and write, besides those of the steps
-    /// before the first await.
+    /// before the first await. If it is empty, they may use those that the program's code or arguments spell out.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 
-    /// <summary>The secrets that its steps may use, besides those of the steps before the first await.</summary>
+    /// <summary>
+    /// The secrets that its steps may use, besides those of the steps before the first await. If it is empty, they may
+    /// use those whose names the program's code passes to <see cref="Activity.Secret"/> as literals.
+    /// </summary>
     public IReadOnlyList<string> Secrets { get; init; } = [];
 
     /// <summary>The most activities of the campaign. The default is the limit of an open campaign, 200,000.</summary>

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Swarm.EndToEndTests.Colleagues;
+using Swarm.EndToEndTests.Support;
 using Swarm.Sdk;
 using Xunit;
 
@@ -108,7 +109,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             Activity Copy(string from) =>
                 c.Step("copy", from).Bash($"cat {new Input($"store://{from}/table")} {earlier} > {Out("t")}");
             Console.WriteLine($"= {await Copy("open").Output["t"].ReadTextAsync()}");
-            await (args[0] == "data" ? Copy("other") : c.Step("secret").Bash($"true").Secret("token")).WaitAsync();
+            await (args[0] == "data" ? Copy("other") : c.Step("secret").Bash($"true").Secret(args[0])).WaitAsync();
             """);
 
         (await ann.RunAsync("campaign", "run", "--detach", "job/c.cs", "early"))
@@ -122,7 +123,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
             CommandResult log = await ann.RunAsync("activity", "logs", excess, Program);
             Assert.Equal(
                 ["= 5000", .. Enumerable.Repeat("= NotAllowed", 3), "= PeerRefused", "= publicx"],
-                Support.FunctionRuns.LinesOf(log));
+                FunctionRuns.LinesOf(log));
         }
     }
 
@@ -237,8 +238,15 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         (await swarm.RunAsync("trigger", "add", "t", "job/c.cs", "--cron", "@daily"))
             .AssertRefused(ExitCode.Usage, "--watch");
         (await swarm.RunAsync([.. add, "strict"])).AssertRefused(ExitCode.NotFound, "refuses generated work");
+        swarm.Home.File("job/strict.cs", """
+            await new Swarm.Sdk.Campaign("strict").Step("first").Bash($"true").On("strict").WaitAsync();
+            """);
+        (await swarm.RunAsync("campaign", "run", "--detach", "job/strict.cs"))
+            .AssertRefused(ExitCode.NotFound, "execution.refuseGenerated");
 
-        Assert.Contains("The swarm runs the program", (await swarm.RunAsync(add)).AssertSuccess().Error);
+        string added = (await swarm.RunAsync(add)).AssertSuccess().Error;
+        Assert.Contains("The swarm runs the program", added);
+        Assert.Contains("do not run on 'strict'", added);
         File.WriteAllText(Path.Combine(folder, "small"), "no");
         File.WriteAllText(Path.Combine(folder, "large"), "kept\n");
 
@@ -251,7 +259,7 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_folder_that_is_too_large_is_refused_and_a_file_that_the_program_writes_is_reported()
+    public async Task A_folder_that_is_too_large_is_refused_and_the_files_that_the_program_writes_are_results()
     {
         await using TestHome home = new();
         for (int i = 0; i <= 1000; i++)
@@ -262,6 +270,9 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         home.File("job/c.cs", $$"""
             var c = new Swarm.Sdk.Campaign("plot") { Detached = new() { Files = args.Length > 0 ? args : null } };
             File.WriteAllText("plot.svg", $"{await c.Step("one").Call(() => 1)} {File.Exists("job/raw/7")}");
+            File.AppendAllText("job/raw/6", "changed");
+            File.WriteAllText(".hidden", "");
+            File.WriteAllText("../outside.txt", "");
             _ = (Environment.GetEnvironmentVariable("MODE"), File.Exists("{{home.File("job/raw/8")}}"));
             await (await c.DispatchAsync()).Completion;
             """);
@@ -271,9 +282,58 @@ public sealed class DetachedProgramTests(TestPrograms programs, ITestOutputHelpe
         (await home.RunAsync([.. run, "missing"])).AssertRefused(ExitCode.Usage, "does not exist");
         await using ChildProgram handing = home.Start([.. run, "raw/7"], KeyValuePair.Create("MODE", (string?)"fast"));
         (await handing.WaitAsync(s_limit)).AssertRefused(ExitCode.Usage, "reads the variable MODE, but");
-        Assert.Matches("may open '[^']*raw/8'", (await home.RunAsync([.. run, "raw/7"])).AssertSuccess().Error);
+        CommandResult handed = (await home.RunAsync([.. run, "raw/7", "raw/6"])).AssertSuccess();
+        Assert.Matches("may open '[^']*raw/8'", handed.Error);
 
         CommandResult end = (await home.RunAsync("campaign", "watch", "last", "--local")).AssertSuccess();
-        Assert.Matches("plot.svg'. To keep a file, let a step write it as a Result", end.Output + end.Error);
+        Assert.Matches(": '[^']*outside.txt'. To keep a file, write it inside", end.Output + end.Error);
+        (await home.RunAsync("data", "get", "last", "out", "--local")).AssertSuccess();
+        Assert.Equal([$"{Program}/job/raw/6", $"{Program}/plot.svg"], Steering.Programs.ResultsIn(home.File("out")));
+        Assert.Equal("1 True", File.ReadAllText(home.File($"out/{Program}/plot.svg")));
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task Its_later_steps_may_use_what_they_could_while_it_was_attached()
+    {
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "edge");
+        TestHome home = swarm.Home;
+        home.Script("bin/conda", """[ "$1 $3" = "run -p" ] && export LAB=$4 && shift 4 && exec "$@" """);
+        home.Script("venv/bin/tool", "echo tool");
+        home.File("hpc/raw/1.txt", "raw\n");
+        home.File("tables/late.txt", "late\n");
+        home.File("site/env.yaml", "dependencies: []");
+        home.File("site/profile.yaml", "unused:\n  conda: env.yaml\n");
+        string[] flags =
+        [
+            "--set", "plugins=slurm,transfer", "--set", $"fabric.root={home.File("hpc")}",
+            "--set", $"execution.conda.program={home.File("bin/conda")}",
+        ];
+        await swarm.AddAsync("head", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], flags));
+        await swarm.WaitForCommonViewAsync("edge", "head");
+        home.File("job/c.cs", $$"""
+            using Swarm.Sdk;
+            using static Swarm.Sdk.StepFile;
+            var c = new Campaign("later");
+            int n = await c.Step("first").Call(() => 1);
+            Console.WriteLine($"= {File.Exists("site/env.yaml")}");
+            var late = new UserFile("tables/late.txt");
+            c.Step("conda").Bash($"(echo $LAB; cat {new Input($"head://raw/{n}.txt")} {late}) > {Result("conda")}")
+                .By("slurm").With("conda", "/envs/lab");
+            c.Step("venv").Bash($"tool > {Result("venv")}").By("slurm").With("venv", "{{home.File("venv")}}");
+            if (n == 2) { c.Step("secret").Bash($"true").Secret("token"); }
+            """);
+
+        CommandResult handed = await swarm.RunAsync(
+            "campaign", "run", "--detach", "job/c.cs", "--id", "later", "--profile", "site/profile.yaml",
+            "--agent", "edge");
+
+        Assert.Matches(@"all built-in ones\n.*\n +data +head://raw\n +secrets +token", handed.AssertSuccess().Error);
+        CampaignJson end = await swarm.WaitForEndAsync("later", "edge");
+        Assert.Equal(("Completed", ""), (end.State, end.RootCause));
+        Assert.Contains("= True", (await swarm.RunAsync("activity", "logs", "later", Program)).Output);
+        (await swarm.RunAsync("data", "get", "later", "out")).AssertSuccess();
+        Assert.Equal("/envs/lab\nraw\nlate\n", File.ReadAllText(home.File("out/conda")));
+        Assert.Equal("tool\n", File.ReadAllText(home.File("out/venv")));
     }
 }

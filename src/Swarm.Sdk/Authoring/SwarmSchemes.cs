@@ -46,6 +46,7 @@ internal static class SwarmSchemes
             AgentRoster roster = await (running is { } id
                 ? new ProgramClient(client, id).PersistAsync(AskAsync, cancellationToken)
                 : AskAsync(cancellationToken)).ConfigureAwait(false);
+            campaign.Agents = roster.Agents;
             return campaign.Schemes = Of(roster.Agents);
         }
         catch (SwarmException) when (CampaignNotice.IsPlanWithoutAgent)

@@ -15,6 +15,8 @@ namespace Swarm.Sdk.Steering;
 /// <param name="first">Its steps before that await.</param>
 internal sealed class Handover(Campaign campaign, FrozenCampaign first)
 {
+    private static Assembly Entry => Assembly.GetEntryAssembly()!;
+
     /// <summary>Whether the command line asks for that.</summary>
     internal static bool IsRequestedFor(Campaign campaign) => CampaignNotice.IsDetached || campaign.Launch.IsForTrigger;
 
@@ -34,12 +36,17 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         Campaign carrier = new(campaign.Name, first.Graph.Id.Text, campaign.File) { Launch = new() };
         CarriedFile[] earlier = [.. await EarlierOutputs.ResolveNamedAsync(client).ConfigureAwait(false)];
         campaign.Schemes = await SwarmSchemes.ReadAsync(campaign, client, null, default).ConfigureAwait(false);
-        IEnumerable<string> warnings = AddProgram(carrier, earlier);
+        CodeBundle code = BundleCode();
+        CodeReach reach = new(code.Graph, [Entry.EntryPoint!], []);
+        ProgramMentions mentions = new(reach, campaign.Launch.Arguments);
+        AddProgram(carrier, code, mentions, earlier);
+        IEnumerable<string> warnings = ProgramWarnings.Of(reach, campaign.Launch.Arguments)
+            .Concat(ProgramWarnings.Of(campaign.Agents, first.Graph));
         FrozenCampaign frozen = await carrier.FreezeAsync(default).ConfigureAwait(false);
         ActivitySpec program = frozen.Graph.Activities[0] with
         {
             Resources = new(MilliCores: 1),
-            Steers = SignedBounds.Of(campaign, first.Graph),
+            Steers = SignedBounds.Of(campaign, first.Graph, mentions),
         };
         SignedBounds.Require(program, first.Graph, earlier);
         CampaignGraph graph = CampaignGraph.Create(
@@ -99,30 +106,32 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         }
     }
 
-    // It returns the warnings about the program.
-    private IEnumerable<string> AddProgram(Campaign carrier, CarriedFile[] earlier)
+    private static CodeBundle BundleCode()
     {
-        Assembly entry = Assembly.GetEntryAssembly()!;
-        Activity program = carrier.Add(new ActivityDraft(ProgramActivity.Name, FunctionCalls.Plugin)
-        {
-            Arguments = [FunctionCalls.Program, ProgramActivity.Flag],
-        }).Lease(TimeSpan.Zero).Reads([.. ProgramFiles.Of(campaign, first)]);
-        _ = campaign.Detached.On is { } place ? program.On(place) : program;
-        _ = campaign.Detached.Within is { } limit ? program.Within(limit) : program;
-        new LocalZone().AddTo(program);
-        CodeBundle code;
         try
         {
-            code = new([entry]);
-            program.Reads(code.Inputs);
+            return new([Entry]);
         }
         catch (UnsendableException refused)
         {
             throw new CampaignInvalidException([new(null, refused.Message, refused.Remedy)]);
         }
+    }
+
+    private void AddProgram(Campaign carrier, CodeBundle code, ProgramMentions mentions, CarriedFile[] earlier)
+    {
+        Activity program = carrier.Add(new ActivityDraft(ProgramActivity.Name, FunctionCalls.Plugin)
+        {
+            Arguments = [FunctionCalls.Program, ProgramActivity.Flag],
+        }).Lease(TimeSpan.Zero).Reads([.. ProgramFiles.Of(campaign, first, mentions)]);
+        program.LeavesIn(WrittenFiles.Folder).WritesMatching("*", optional: true);
+        _ = campaign.Detached.On is { } place ? program.On(place) : program;
+        _ = campaign.Detached.Within is { } limit ? program.Within(limit) : program;
+        new LocalZone().AddTo(program);
+        program.Reads(code.Inputs);
 
         // With this, the program finds the files of its packages there as it does here.
-        if (BuildFolder.Of(entry) is not null && Path.ChangeExtension(entry.Location, ".deps.json") is var packages)
+        if (BuildFolder.Of(Entry) is not null && Path.ChangeExtension(Entry.Location, ".deps.json") is var packages)
         {
             program.Reads(Bundle(File.ReadAllBytes(packages), $"{ValueFiles.Code}/{Path.GetFileName(packages)}"));
         }
@@ -134,7 +143,7 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
             ShowsProgress = false,
             IsForTrigger = false,
             Hosted = new(
-                entry.GetName().Name!,
+                Entry.GetName().Name!,
                 Path.GetFullPath(CampaignFolder.Of(campaign.File).Resolve(".")),
                 Environment.CurrentDirectory,
                 Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
@@ -148,7 +157,6 @@ internal sealed class Handover(Campaign campaign, FrozenCampaign first)
         };
         program.Reads(Bundle(
             JsonSerializer.SerializeToUtf8Bytes(launch, LaunchJson.Default.LaunchRequest), HostedProgram.LaunchFile));
-        return ProgramWarnings.Of(new(code.Graph, [entry.EntryPoint!], []), campaign.Launch.Arguments);
 
         static Input Bundle(byte[] content, string name) =>
             new(GeneratedFiles.Write("value", append => append(content)), name);

@@ -18,6 +18,7 @@ internal static class HostedProgram
     private const int CloseOnExec = 0x80000;
 
     private static int s_campaigns;
+    private static WrittenFiles? s_written;
 
     /// <summary>Whether this is such a process.</summary>
     internal static bool IsRunning { get; private set; }
@@ -46,6 +47,10 @@ internal static class HostedProgram
         CodeContext code = new(loadsFiles: true);
         code.Enter(work);
         Environment.CurrentDirectory = Create(hosted.CurrentFolder);
+        s_written = new(
+            Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR")!,
+            [Create(hosted.CurrentFolder), Create(hosted.Folder)],
+            AgentLocator.Default.StateRoot);
         return (
             code.LoadFromAssemblyName(new AssemblyName { Name = hosted.Assembly }),
             UserFiles.InRoot(launch.ProgramFile),
@@ -76,6 +81,9 @@ internal static class HostedProgram
             Environment.Exit(ExitCode.Done);
         }
     }
+
+    /// <summary>Makes results of the files that such a program has written, once its last steps have them.</summary>
+    internal static void CollectFiles() => s_written?.Collect();
 
     // The path of a socket can have only 107 bytes.
     private static string FindSocket()

@@ -15,17 +15,22 @@ internal static class ProgramFiles
     /// <summary>The inputs of the program's activity.</summary>
     /// <param name="campaign">The campaign.</param>
     /// <param name="first">Its steps before the first await.</param>
+    /// <param name="mentions">What its later steps may name.</param>
     /// <exception cref="SwarmException">
     /// Its folder is too large or cannot be read, or a named file is missing.
     /// </exception>
-    internal static IEnumerable<Input> Of(Campaign campaign, FrozenCampaign first)
+    internal static IEnumerable<Input> Of(Campaign campaign, FrozenCampaign first, ProgramMentions mentions)
     {
         string folder = Path.GetFullPath(CampaignFolder.Of(campaign.File).Resolve("."));
+        IEnumerable<string> ofProfile = campaign.Launch.Pipeline.Profile
+            .SelectMany(entry => (entry.Conda ?? []).Append(entry.Container ?? "")).Select(UserFiles.PathOf)
+            .OfType<string>();
         string[] named =
         [
             // A parameter may name the folder of the results, and a function's file may be at an agent's path.
             .. (UserFiles.Named?.Keys ?? []).Concat(campaign.Sheets).Concat(campaign.Parameters?.Files ?? [])
-                .Concat(campaign.Launch.Arguments.Where(File.Exists))
+                .Concat(campaign.Launch.Arguments.Where(File.Exists)).Concat(ofProfile)
+                .Concat(mentions.Files.Select(path => UserFiles.FullPathOf(path, Environment.CurrentDirectory)))
                 .Select(path => Path.GetFullPath(path))
                 .Where(path => Path.Exists(path) && !RefPath.IsWithin(folder, path) && path != "/"
                     && path != campaign.Launch.Results),

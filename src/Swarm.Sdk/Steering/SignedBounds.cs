@@ -7,22 +7,31 @@ internal static class SignedBounds
 {
     private const int MaxShown = 8;
 
-    private static readonly string[] s_plugins = ["shell", "python", FunctionCalls.Plugin, "map", "transfer", "noop"];
+    /// <summary>The plugins that a linked site or a later agent may have, although no agent has them now.</summary>
+    internal static IReadOnlyList<string> BuiltIn { get; } =
+    [
+        "shell", "transfer", "noop", "map", Expansion.Plugin, "python", "dask", "parsl", FunctionCalls.Plugin,
+        "snakemake", "cwltool", "pegasus", "slurm", "lsf", "pbs", "flux", "htcondor", WebhookAddress.Plugin,
+        EnvironmentOptions.CondaPlugin, EnvironmentOptions.ModulesPlugin, EnvironmentOptions.RegistryPlugin,
+    ];
 
-    /// <summary>The campaign's <see cref="DetachedProgram"/>, with what its first steps show to be needed.</summary>
-    internal static ProgramBounds Of(Campaign campaign, CampaignGraph first)
+    /// <summary>The campaign's <see cref="DetachedProgram"/>, with what the program shows to be needed.</summary>
+    internal static ProgramBounds Of(Campaign campaign, CampaignGraph first, ProgramMentions mentions)
     {
         DetachedProgram given = campaign.Detached;
         ActivitySpec[] steps = [.. first.Activities.SelectMany(one => one.WithBodies())];
         IEnumerable<DataRef> used = steps.SelectMany(step => step.Inputs
             .Where(input => !TriggerInputs.IsPlaceholder(input)).SelectMany(input => input.Mirrors.Prepend(input.Ref))
             .Concat(step.Outputs).Concat(new[] { step.WorkingDirectory, step.OutputDirectory }.OfType<DataRef>()));
-        IEnumerable<string> data = given.Data.Select(new UrlResolver(campaign.Schemes ?? [], []).Resolve);
+        IEnumerable<string> data = (given.Data.Count > 0 ? given.Data : mentions.Data)
+            .Select(new UrlResolver(campaign.Schemes ?? [], []).Resolve);
+        IEnumerable<string> offered = campaign.Agents.SelectMany(agent => agent.Plugins)
+            .Where(plugin => StorageSchemes.OfferedBy(plugin) is null);
         ExpansionBounds activities = new()
         {
             Plugins = given.Plugins ??
             [
-                .. s_plugins.Union(steps.Select(step => step.Plugin).Where(plugin => plugin != Expansion.Plugin))
+                .. BuiltIn.Union(offered).Union(steps.Select(step => step.Plugin))
                     .Union(campaign.Launch.Pipeline.Profile.Select(entry => entry.By).OfType<string>()),
             ],
             Placements = given.Placements,
@@ -30,7 +39,7 @@ internal static class SignedBounds
             MaxActivities = given.MaxActivities,
         };
         IEnumerable<string> secrets = steps.SelectMany(EnvironmentOptions.SecretsOf).Select(one => one.Name);
-        return new(activities, [.. given.Secrets.Union(secrets)])
+        return new(activities, [.. (given.Secrets.Count > 0 ? given.Secrets : mentions.Secrets).Union(secrets)])
         {
             Firing =
                 [.. TriggerInputs.In(first).Select(input => ActivityInput.Of(input.Ref)).DistinctBy(one => one.Ref)],
@@ -65,9 +74,11 @@ internal static class SignedBounds
         ProgramBounds bounds = campaign.Bounds;
         CarriedFile[] files = [.. campaign.Files.Where(file => !GeneratedFiles.Is(file.Path) && file.Source is "")];
         string size = ByteSizes.Format(files.Sum(one => one.SizeBytes));
+        IReadOnlyList<string> plugins = bounds.Activities.Plugins;
+        plugins = BuiltIn.All(plugins.Contains) ? ["all built-in ones", .. plugins.Except(BuiltIn)] : plugins;
         return $"""
             The swarm runs the program, with {files.Length} file(s) of yours ({size}). Its steps may have:
-              plugins     {List(bounds.Activities.Plugins, "none")}
+              plugins     {List(plugins, "none")}
               placements  {List(bounds.Activities.Placements, "any")}
               data        {List([.. bounds.Activities.Data.Select(DataRef.Redact)], "none but its files and outputs")}
               secrets     {List(bounds.Secrets, "none")}
