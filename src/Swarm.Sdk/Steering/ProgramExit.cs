@@ -126,5 +126,6 @@ internal static class ProgramExit
         }
 
         CloseAll(null);
+        HostedProgram.CollectFiles();
     }
 }
