@@ -189,7 +189,9 @@ public sealed record ActivitySpec
     /// <summary>The steps whose ends its program has got since it added the activity before, in that order.</summary>
     internal IReadOnlyList<AwaitedStep> Awaited { get; init; } = [];
 
-    /// <summary>Whether it sets something up or undoes that, so that a resume repeats it and a stop spares it.</summary>
+    /// <summary>
+    /// Whether it sets something up or undoes that, so that a resume repeats it and a stop spares it.
+    /// </summary>
     internal bool RunsEachTime { get; init; }
 
     /// <summary>Whether its program has added it after a safe stop had reached that.</summary>

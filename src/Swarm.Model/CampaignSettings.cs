@@ -20,7 +20,9 @@ public sealed record CampaignSettings
     /// <summary>The earlier campaign whose unchanged results are reused; null for none.</summary>
     public CampaignId? ResumeFrom { get; init; }
 
-    /// <summary>The resumed campaign whose finished steps stand although their code has changed; null for none.</summary>
+    /// <summary>
+    /// The resumed campaign whose finished steps stand although their code has changed; null for none.
+    /// </summary>
     internal CampaignId? Continues { get; init; }
 
     /// <summary>The user's metadata. It has no effect on how the campaign runs.</summary>

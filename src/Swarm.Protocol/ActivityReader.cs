@@ -85,7 +85,8 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         RunsEachTime = wire.RunsEachTime,
         IsCleanUp = wire.CleanUp,
         Awaited = wire.Awaited.Count == 0
-            ? Array.Empty<AwaitedStep>() : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],
+            ? Array.Empty<AwaitedStep>()
+            : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],
         Steers = ExpansionCodec.Read(wire.Steers),
         IsUnsigned = wire.Unsigned,
     };

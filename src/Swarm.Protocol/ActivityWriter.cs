@@ -73,7 +73,8 @@ internal static class ActivityWriter
         wire.Outputs.AddRange(activity.Outputs.Select(TextOf));
         wire.After.AddRange(activity.After);
         wire.Awaited.AddRange(
-            activity.Awaited.Select(one => new V1.AwaitedStep { Activity = one.Activity, ForEffect = one.IsForEffect }));
+            activity.Awaited.Select(
+                one => new V1.AwaitedStep { Activity = one.Activity, ForEffect = one.IsForEffect }));
         wire.Limits.AddRange(
             activity.Limits.Select(limit => new V1.ConcurrencyLimit { Name = limit.Name, Max = limit.Max }));
         wire.OptionalOutputs.AddRange(activity.OptionalOutputs.Select(TextOf));

@@ -76,9 +76,9 @@ public sealed partial class Campaign
     /// <summary>
     /// Marks an edit that must not apply to what has happened: <c>if (c.HasChanged("grid")) { … } else { … }</c>.
     /// </summary>
-    /// <remarks>Keep the old code for as long as you continue the campaign. This adds the step <c>changed-NAME</c>.</remarks>
+    /// <remarks>Keep the old code while you continue the campaign. This adds the step <c>changed-NAME</c>.</remarks>
     /// <param name="name">The name of the edit.</param>
-    /// <returns>False while the program replays steps from before the edit; true afterwards, and in a new run.</returns>
+    /// <returns>False while the steps from before the edit replay; true afterwards, and in a new run.</returns>
     /// <exception cref="SwarmException">No agent is reachable.</exception>
     public bool HasChanged(string name)
     {
@@ -135,7 +135,7 @@ public sealed partial class Campaign
 
                 use(_open);
             }
-            catch (Exception failure)
+            catch (Exception failure) when (failure is not OutOfMemoryException)
             {
                 refuse(failure);
             }

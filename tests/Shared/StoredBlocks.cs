@@ -3,7 +3,9 @@ using Swarm.Sdk;
 
 namespace Swarm.Tests;
 
-/// <summary>Adds conditions and loops as a stored program does: by binding to methods that no source can name.</summary>
+/// <summary>
+/// Adds conditions and loops as a stored program does: by binding to methods that no source can name.
+/// </summary>
 internal static class StoredBlocks
 {
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "If")]

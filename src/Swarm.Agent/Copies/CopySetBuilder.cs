@@ -15,7 +15,9 @@ internal sealed class CopySetBuilder(LocalAgentInfo self, ICoreReader reader, Da
     // One agent must have room for a whole set, and fetch it within one call.
     private const int MaxFiles = 1024;
 
-    /// <summary>The blobs of some outputs that this agent holds, with their manifest, unless the log has them.</summary>
+    /// <summary>
+    /// The blobs of some outputs that this agent holds, with their manifest, unless the log has them.
+    /// </summary>
     internal IEnumerable<OutputFile> FilesOf(OutputManifest outputs)
     {
         foreach (Digest digest in outputs.Content is null ? ContentProtection.DigestsOf(outputs, store.TryOpen) : [])

@@ -77,7 +77,8 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
                 CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, _stopping.Token);
             if (await FindAsync(context) is not ({ Dials: false } link, _, _))
             {
-                await SiteErrors.OnStreamAsync(() => responseStream.WriteAsync(new() { Unlinked = true }, either.Token));
+                await SiteErrors.OnStreamAsync(
+                    () => responseStream.WriteAsync(new() { Unlinked = true }, either.Token));
                 await Task.Delay(s_farewell, agent.Time, either.Token);
                 return true;
             }

@@ -147,7 +147,7 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
     internal NextStep[] ContinueStep()
     {
         string command = ResumeCommand.AfterEdit(context.CommandLine, trace.Id, context.AgentFlag);
-        string text = $"Keep all that has finished, and go on with the corrected program{ResumeCommand.NoteOn(command)}";
+        string text = $"Keep what has finished, and go on with the corrected program{ResumeCommand.NoteOn(command)}";
         return ResumeCommand.IsOfTrigger(context.CommandLine) ? [] : [new(text, command)];
     }
 

@@ -74,7 +74,8 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
             ];
         }
 
-        DoctorFinding ForWorkers(string check, string problem) => options.Workers.Groups.Any(group => group.By is not null)
+        DoctorFinding ForWorkers(string check, string problem) =>
+            options.Workers.Groups.Any(group => group.By is not null)
             ? DoctorFinding.Error(check, problem) : DoctorFinding.Note(check, $"{problem} (only workers need this)");
         return
         [

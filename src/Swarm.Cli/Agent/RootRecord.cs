@@ -2,7 +2,9 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Remembers an agent's root in its state folder, so that a new setting cannot leave its data behind.</summary>
+/// <summary>
+/// Remembers an agent's root in its state folder, so that a new setting cannot leave its data behind.
+/// </summary>
 internal static class RootRecord
 {
     private static readonly string[] s_dataFolders = [RefPath.Campaigns, ".swarm/leftovers"];

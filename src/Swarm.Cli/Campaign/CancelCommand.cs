@@ -27,7 +27,8 @@ internal static class CancelCommand
         };
         return binder.Bind(
             new Command("cancel", "Cancel a campaign; has no effect if it has already ended") { campaign, reason, now },
-            parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(reason) ?? "", parsed.GetValue(now)),
+            parsed =>
+                new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(reason) ?? "", parsed.GetValue(now)),
             RunAsync);
     }
 

@@ -69,7 +69,8 @@ internal sealed class UnfinishedCampaigns(CommandContext context)
         }
     }
 
-    private async Task<string> CancelAsync(SwarmClient client, CampaignNotice notice, CancellationToken cancellationToken)
+    private async Task<string> CancelAsync(
+        SwarmClient client, CampaignNotice notice, CancellationToken cancellationToken)
     {
         string id = notice.Id;
         try

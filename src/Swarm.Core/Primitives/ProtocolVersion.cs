@@ -219,7 +219,7 @@ public static class ProtocolVersion
     public const int SeenResults = 25;
 
     /// <summary>
-    /// A canceled campaign lets its program clean up, and one whose detached program is lost or has diverged stays open.
+    /// A canceled campaign lets its program clean up, and one whose detached program has failed stays open.
     /// </summary>
     public const int SafeStops = 25;
 

@@ -81,7 +81,8 @@ public sealed class CampaignQueries
 
     /// <summary>The first completed activity that has cleaned up without a declared set-up; null for none.</summary>
     public string? LooseCleanUp => Graph.Activities.Where((step, index) => !step.RunsEachTime
-            && StandingSteps.IsCleanUp(_campaign, index) && _campaign.Activities[index].State == ActivityState.Completed)
+            && StandingSteps.IsCleanUp(_campaign, index)
+            && _campaign.Activities[index].State == ActivityState.Completed)
         .FirstOrDefault()?.Name;
 
     public int Count(ActivityState state) => _campaign.Count(state);

@@ -32,7 +32,9 @@ public sealed record WorkerShape(string Group, Resources Resources)
     internal static long DeclaredMicros(ActivitySpec activity) => activity.Checkpoint is not null ? 0
         : (long)((activity.TimeLimit ?? activity.ExpectedTime)?.TotalMicroseconds ?? 0);
 
-    /// <summary>Whether an activity uses software on the agent's file system, or files that it reads meanwhile.</summary>
+    /// <summary>
+    /// Whether an activity uses software on the agent's file system, or files that it reads meanwhile.
+    /// </summary>
     internal static bool NeedsSharing(ActivitySpec activity) => activity.Plugin is "dask" or "parsl"
         || (activity.Options.Count > 0
             && (EnvironmentOptions.HasConda(activity) || activity.Options.ContainsKey(EnvironmentOptions.Modules)));

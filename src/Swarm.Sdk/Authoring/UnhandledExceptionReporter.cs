@@ -32,7 +32,8 @@ internal static class UnhandledExceptionReporter
         }
 
         // The activity of a detached program has done its work if it has stopped as it was asked to.
-        if (obstacle is null && (args.ExceptionObject as Exception)?.GetBaseException() is CampaignStoppedException stop)
+        if (obstacle is null
+            && (args.ExceptionObject as Exception)?.GetBaseException() is CampaignStoppedException stop)
         {
             Console.Error.WriteLine(stop.Message);
             Steering.ProgramExit.Exit(Steering.HostedProgram.IsRunning ? ExitCode.Done : ExitCode.Canceled);

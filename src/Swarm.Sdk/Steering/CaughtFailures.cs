@@ -52,7 +52,8 @@ internal static class CaughtFailures
         int clauses = method.GetMethodBody()?.ExceptionHandlingClauses.Count(clause =>
             (at == StackFrame.OFFSET_UNKNOWN || (clause.TryOffset <= at && at < clause.TryOffset + clause.TryLength))
             && (clause.Flags == ExceptionHandlingClauseOptions.Filter
-                || (clause.Flags == ExceptionHandlingClauseOptions.Clause && clause.CatchType!.IsInstanceOfType(thrown))))
+                || (clause.Flags == ExceptionHandlingClauseOptions.Clause
+                    && clause.CatchType!.IsInstanceOfType(thrown))))
             ?? 0;
 
         // The compiler puts one clause around the whole of an async method.

@@ -4,7 +4,9 @@ using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Steering;
 
-/// <summary>Tells whether the program has code that may add steps after a stop, which the swarm then waits for.</summary>
+/// <summary>
+/// Tells whether the program has code that may add steps after a stop, which the swarm then waits for.
+/// </summary>
 internal static class CleanUpScan
 {
     private static readonly Lazy<bool> s_hasAny = new(() => Methods.Any(CleansUp));
@@ -24,7 +26,7 @@ internal static class CleanUpScan
     {
         ExceptionHandlingClause[] clauses = [.. method.GetMethodBody()?.ExceptionHandlingClauses ?? []];
         return clauses.Count(CatchesStop) > (method.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine)) ? 1 : 0)
-            || clauses.Any(clause => clause.Flags == ExceptionHandlingClauseOptions.Finally && HasOwnCall(method, clause));
+            || clauses.Any(one => one.Flags == ExceptionHandlingClauseOptions.Finally && HasOwnCall(method, one));
     }
 
     private static bool CatchesStop(ExceptionHandlingClause clause) =>

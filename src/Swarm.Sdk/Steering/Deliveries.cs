@@ -176,7 +176,7 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
 
         foreach (Waiter one in next)
         {
-            _ = one.PrepareAsync();
+            one.Prefetch();
         }
 
         try
@@ -189,7 +189,7 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
         {
             // The step has no such file, which a replay finds too.
         }
-        catch (Exception unreadable)
+        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
         {
             stop(unreadable);
         }

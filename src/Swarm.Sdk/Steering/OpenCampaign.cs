@@ -278,7 +278,7 @@ internal sealed class OpenCampaign
             state = change.State;
             if (change.Number >= _rehearsal?.Recorded.LastChange)
             {
-                Ends.Stop(new SwarmException(ErrorCode.Canceled, "The program waits for a step that has not finished."));
+                Ends.Stop(new SwarmException(ErrorCode.Canceled, "The awaited step has not finished."));
                 return;
             }
         }

@@ -13,7 +13,9 @@ internal static class ProgramExit
     private static Thread? s_main;
     private static int s_isInstalled;
 
-    /// <summary>Makes the end of the calling thread, if it is the main one, wait for the program's other work.</summary>
+    /// <summary>
+    /// Makes the end of the calling thread, if it is the main one, wait for the program's other work.
+    /// </summary>
     internal static void WatchMainThread()
     {
         if (Environment.CurrentManagedThreadId == ProgramTurn.MainThread && ProgramScheduler.OfProcess is not null)

@@ -91,7 +91,8 @@ internal sealed class ProgramStatement(string place, int start)
 
         if (code.FlowControl == FlowControl.Cond_Branch && code != OpCodes.Switch && operand is byte[] distance)
         {
-            Branches.Add(next + (distance is [var near] ? (sbyte)near : BinaryPrimitives.ReadInt32LittleEndian(distance)));
+            Branches.Add(
+                next + (distance is [var near] ? (sbyte)near : BinaryPrimitives.ReadInt32LittleEndian(distance)));
         }
 
         Leaves |= code.FlowControl is FlowControl.Branch or FlowControl.Return or FlowControl.Throw;

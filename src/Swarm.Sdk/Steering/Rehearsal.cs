@@ -104,7 +104,8 @@ internal sealed class Rehearsal
         string changed = string.Join(", ", _changed.Take(MaxNamed).Select(name => Printable.Of(name, 60))) + more;
         string?[] lines =
         [
-            _forced is null ? $"The program continues campaign {Past}, of which {_standing.Count} finished step(s) stand."
+            _forced is null
+                ? $"The program continues campaign {Past}, of which {_standing.Count} finished step(s) stand."
                 : $"The program continues campaign {Past}. '{Printable.Of(_forced, 60)}' runs again, and so does what "
                     + "depends on its result.",
             _changed.Count == 0 ? null : $"These keep their results, although their code has changed: {changed}.",

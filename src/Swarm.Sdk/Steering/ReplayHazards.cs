@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Security.Cryptography;
 using Swarm.Sdk.Functions.Code;
 using Stopwatch = System.Diagnostics.Stopwatch;
 
@@ -89,10 +88,10 @@ internal static class ReplayHazards
             s_clock,
         var (type, name) when type == typeof(Random) && name is "get_Shared" or ".ctor"
             && call.GetParameters() is [] => s_chance,
-        var (type, name) when type == typeof(RandomNumberGenerator) || (type == typeof(Guid) && name == "NewGuid") =>
+        var (type, name) when type?.Name == "RandomNumberGenerator" || (type == typeof(Guid) && name == "NewGuid") =>
             s_chance,
-        (var type, "Delay") when type == typeof(Task) && next?.Name is not ("GetAwaiter" or "ConfigureAwait" or "Wait") =>
-            s_timer,
+        (var type, "Delay") when type == typeof(Task)
+            && next?.Name is not ("GetAwaiter" or "ConfigureAwait" or "Wait") => s_timer,
         (var type, ".ctor" or "CancelAfter") when type == typeof(CancellationTokenSource)
             && call.GetParameters() is [_, ..] => s_timer,
         (var type, "WaitAsync" or "Wait") when IsTask(type) && call.GetParameters() is [var limit, ..]
@@ -107,7 +106,8 @@ internal static class ReplayHazards
         where to < statement.Start
         let calls = Between(method, statement, to).Append(statement).SelectMany(one => one.Calls).ToList()
         where calls.Exists(call => IsTask(call.DeclaringType) && call.Name is "get_IsCompleted" or "get_Status")
-            && calls.TrueForAll(call => call.Module.Name.StartsWith("System.", StringComparison.Ordinal) && !IsAwait(call))
+            && calls.TrueForAll(call => call.Module.Name.StartsWith("System.", StringComparison.Ordinal)
+                && !IsAwait(call))
         select new Hazard("a loop polls a task without waiting, so it would never end", "await the task, or Task.Delay")
         {
             Place = statement.Place,
@@ -142,8 +142,8 @@ internal static class ReplayHazards
     }
 
     // The other statements that a branch skips or repeats.
-    private static IEnumerable<ProgramStatement> Between(List<ProgramStatement> method, ProgramStatement from, int to) =>
-        method.Where(one => one != from && Math.Min(from.Start, to) <= one.Start && one.Start < Math.Max(from.Start, to));
+    private static IEnumerable<ProgramStatement> Between(List<ProgramStatement> all, ProgramStatement from, int to) =>
+        all.Where(one => one != from && Math.Min(from.Start, to) <= one.Start && one.Start < Math.Max(from.Start, to));
 
     private static bool Steers(MethodBase call) => call.DeclaringType == typeof(StepBuilder) || IsWait(call);
 

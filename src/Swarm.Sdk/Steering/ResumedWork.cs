@@ -24,7 +24,9 @@ internal sealed class ResumedWork(RecordedProgram? known, Func<CampaignGraph> gr
         return places.Contains(null) ? null : places.Max();
     }
 
-    /// <summary>An end, with the failure that stands in place of the cancellation which the swarm makes of it.</summary>
+    /// <summary>
+    /// An end, with the failure that stands in place of the cancellation which the swarm makes of it.
+    /// </summary>
     internal CampaignEvent AsItWas(CampaignEvent end) =>
         end.State == ActivityState.Canceled && _failures.GetValueOrDefault(end.Activity!) is { } failure
             ? failure with { Number = end.Number, Index = end.Index } : end;

@@ -38,6 +38,9 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>Begins to read its result, unless it has failed or begun.</summary>
     internal abstract Task PrepareAsync();
 
+    /// <summary>Begins that early. The waiter keeps the task, and its delivery waits for it.</summary>
+    internal void Prefetch() => PrepareAsync();
+
     /// <summary>Gives the program what was prepared.</summary>
     internal abstract void Deliver();
 

@@ -69,7 +69,8 @@ internal static class RandomProgram
                 See(name.Length);
                 Console.WriteLine($"= {name} {hash}");
                 var step = c.Step(name).Bash($"echo {name} {hash} | tee {Out("o")} >> {{witness}}; exit {exit}");
-                if ({{(isOrdered ? "true" : "false")}} && last is not null) step.Reads(last.Output.IfCompleted().As("before"));
+                if ({{(isOrdered ? "true" : "false")}} && last is not null)
+                    step.Reads(last.Output.IfCompleted().As("before"));
                 return last = step;
             }
             """;

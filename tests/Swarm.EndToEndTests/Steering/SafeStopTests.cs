@@ -77,7 +77,8 @@ public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             """;
         string log = $$"""Activity Log(string word) => c.Step(word).Bash($"echo {word} >> {{swarm.ExecutionLog}}");""";
         string plain = $$"""await Log("open"); try { {{Rounds}} } finally { await Log("close"); } {{log}}""";
-        string declared = $"""await using var _ = await c.SetUpAsync(Log("open"), () => Log("close")); {Rounds} {log}""";
+        string declared =
+            $"""await using var _ = await c.SetUpAsync(Log("open"), () => Log("close")); {Rounds} {log}""";
         string id = IdOf(await RunAsync(swarm.Home, plain, "--", "bug"));
 
         CommandResult refused = await RunAsync(swarm.Home, plain, "--resume", id);
@@ -94,8 +95,8 @@ public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         for (int round = 0; ; round++)
         {
             await c.Step("measure", round).Bash(
-                $"exec >> {{swarm.ExecutionLog}}; echo begin; until [ -e {{swarm.Home.File(gate)}} ]; do sleep 0.1; done; "
-                + $"echo end").AtMostOnce();
+                $"exec >> {{swarm.ExecutionLog}}; echo begin; "
+                + $"until [ -e {{swarm.Home.File(gate)}} ]; do sleep 0.1; done; echo end").AtMostOnce();
         }
 
         Activity Log(string word) => c.Step(word).Bash($"echo {word} >> {{swarm.ExecutionLog}}");

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Model;
 
-/// <summary>Exports and the prompts of language models lose the same secrets, and keep the same harmless text.</summary>
+/// <summary>
+/// Exports and the prompts of language models lose the same secrets, and keep the same harmless text.
+/// </summary>
 public sealed class SecretPatternsTests
 {
     // Tokens are put together here, so that no scanner takes this file for a leak.

@@ -65,7 +65,8 @@ internal sealed class EarlierEnds
             .DistinctBy(change => change.ActivityName);
         return
         [
-            .. standing.Select(step => step.Name).Chunk(PageSize).Select(some => new V1.ProgramPage { Past = { some } }),
+            .. standing.Select(step => step.Name).Chunk(PageSize)
+                .Select(some => new V1.ProgramPage { Past = { some } }),
             .. ends.Chunk(PageSize).Select(some => new V1.ProgramPage { PastEnds = { some } }),
             .. failures.Chunk(FailuresPerPage).Select(some => new V1.ProgramPage { PastFailures = { some } }),
         ];

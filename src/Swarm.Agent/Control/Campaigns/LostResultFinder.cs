@@ -29,7 +29,9 @@ internal sealed class LostResultFinder(
         || (core.Queries.View.Find(agent) is { } member && core.Queries.Candidates.Any(one => one.Key == member.Key)
             && !core.Queries.IsSuspected(agent, now));
 
-    /// <summary>The lost results among those of the named activities, or else among the saved and unread ones.</summary>
+    /// <summary>
+    /// The lost results among those of the named activities, or else among the saved and unread ones.
+    /// </summary>
     /// <returns>Those that can be made again now, and a sentence about the others, which may be empty.</returns>
     internal async Task<(LostOutput[] Lost, string Warning)> FindAsync(
         CampaignId id, IReadOnlyList<int> named, CancellationToken cancellationToken)

@@ -61,7 +61,7 @@ internal static class TraceEncoder
         return page;
     }
 
-    // The first step after some awaits follows them all. Further ones follow the last, so the edges grow with the steps.
+    // The first step after some awaits follows them all. Further ones follow only the last, to keep the edges few.
     private static int[] ParentsOf(CampaignGraph graph, int index, AwaitedStep? latest)
     {
         ActivitySpec spec = graph.Activities[index];

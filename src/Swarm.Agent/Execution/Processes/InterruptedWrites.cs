@@ -21,7 +21,9 @@ internal sealed class InterruptedWrites(string? workspace)
     /// <summary>Notes the files that are still open when the grace period is over.</summary>
     internal void BeforeKill() => _killed.UnionWith(FindOpen());
 
-    /// <summary>Records the unfinished files. A writer that has handled SIGTERM has written to its file since.</summary>
+    /// <summary>
+    /// Records the unfinished files. A writer that has handled SIGTERM has written to its file since.
+    /// </summary>
     internal void Record()
     {
         _killed.UnionWith(from file in _terminated where WriteTimeOf(file.Name) == file.WrittenNanos select file.Name);

@@ -41,7 +41,9 @@ internal sealed record SnakemakeRecord(string Folder, string Output, bool IsInco
             kind == Incomplete);
     }
 
-    /// <summary>The start and the logs of the job that a record calls finished; 0 and none if it does not say.</summary>
+    /// <summary>
+    /// The start and the logs of the job that a record calls finished; 0 and none if it does not say.
+    /// </summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     internal static (long StartNanos, string[] Logs) ReadJob(string path)
     {

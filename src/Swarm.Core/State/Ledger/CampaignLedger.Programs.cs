@@ -129,7 +129,9 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    /// <summary>Ends a step at once if the program has gone on without its result in the past that it continues.</summary>
+    /// <summary>
+    /// Ends a step at once if the program has gone on without its result in the past that it continues.
+    /// </summary>
     private bool HasEndedInPast(CampaignRecord campaign, int index, ApplyResult applied)
     {
         if (campaign.Graph.Activities[index] is not { IsForced: false } step || _finder.PastOf(campaign) is not { } past

@@ -95,7 +95,8 @@ internal sealed partial class CampaignLedger
             remedy = done is null || done == _finder.PastOf(campaign)
                 ? $"; it starts at most once, unless you run the file with --continue {campaign.Graph.Id} --rerun "
                     + Printable.Of(name)
-                : $"; to keep its result and use the new code from now on, run the file with --continue {done.Graph.Id}";
+                : "; to keep its result and use the new code from now on, run the file with "
+                    + $"--continue {done.Graph.Id}";
         }
 
         ChangeReason reason = new(ErrorCode.AlreadyStarted, FailureMessage.AfterCause(cause.Message, remedy))

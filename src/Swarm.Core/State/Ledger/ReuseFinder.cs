@@ -99,7 +99,9 @@ internal sealed class ReuseFinder(
         return check;
     }
 
-    /// <summary>Notes from which of some new activities on an awaited effect keeps earlier results from counting.</summary>
+    /// <summary>
+    /// Notes from which of some new activities on an awaited effect keeps earlier results from counting.
+    /// </summary>
     internal void FollowAwaits(CampaignRecord campaign, int first)
     {
         foreach (CampaignRecord earlier in ResumedBy(campaign))
@@ -203,7 +205,8 @@ internal sealed class ReuseFinder(
 
     private ReuseCheck? FindStanding(CampaignRecord campaign, int index)
     {
-        if (PastOf(campaign) is not { } past || StandingSteps.Find(past, campaign.Graph.Activities[index]) is not { } old
+        if (PastOf(campaign) is not { } past
+            || StandingSteps.Find(past, campaign.Graph.Activities[index]) is not { } old
             || past.Activities[old] is not { State: ActivityState.Completed } source
             || !new Fingerprint(campaign, index, protocol()).ReadsSameOutputs(new(past, old, protocol()))
             || CheckOrderingDependencies(campaign, index, past) is not null)

@@ -25,6 +25,7 @@ internal static class TaskRules
             "receives from a keeper; Dispose ends it, and a stopping agent waits for its last action",
         ["src/Swarm.Agent/Execution/Processes/FunctionHost.cs"] = "reads a warm host's answers; Dispose ends it",
         ["src/Swarm.Sdk/Functions/Hosting/CallServer.cs"] = "ends a warm host when its starter is gone",
+        ["src/Swarm.Sdk/Steering/ProgramScheduler.cs"] = "runs continuations, which the user's program owns",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
             "reads for later pages; the server's DisposeAsync cancels and joins it",
         ["src/Swarm.Cli/Campaign/CampaignCompiler.cs"] =

@@ -37,7 +37,8 @@ public sealed class KeptDataTests
         }
 
         FrozenCampaign frozen = await _campaign.FreezeAsync(default);
-        CampaignGraph graph = Grow(Grow(frozen.Graph, "outer.expand", "ann"), "outer.if.expand.1", "");
+        CampaignGraph graph = marked == "path" ? OnlyStaying(frozen.Graph) : frozen.Graph;
+        graph = Grow(Grow(graph, "outer.expand", "ann"), "outer.if.expand.1", "");
 
         Assert.Empty(frozen.Warnings);
         AssertReason(reason, graph, graph.Activities[^1].Name);
@@ -76,7 +77,7 @@ public sealed class KeptDataTests
         _campaign.Step("both").Bash($"cat {count} {merge}");
         _campaign.Step("later").Bash($"date").After(merge);
 
-        CampaignGraph graph = CampaignCodec.Decode((await _campaign.FreezeAsync(default)).Bytes);
+        CampaignGraph graph = OnlyStaying(CampaignCodec.Decode((await _campaign.FreezeAsync(default)).Bytes));
 
         const string Inherited = "'scope://raw' is kept at this site, and so are its results; call ReleaseFromSite()";
         Assert.All(["merge", "count", "both"], name => AssertReason(Inherited, graph, name));
@@ -147,15 +148,12 @@ public sealed class KeptDataTests
         Activity link =
             _campaign.Step("link").Bash("ln -s x out").Reads("scope://raw/x").Writes("out").ReleaseFromSite();
         Activity copy = _campaign.Transfer("copy", link.Output, "scope://copies").StayAtSite();
-        Activity reader = _campaign.Noop("read").Reads("scope://copies/out").After(copy);
+        _campaign.Noop("read").Reads("scope://copies/out").After(copy);
         _campaign.Noop("unrelated").Reads("scope://public");
         _campaign.KeepAtSite(marked == "output" ? ["scope://raw", link.Output] : ["scope://raw"]);
-        if (marked == "reader")
-        {
-            reader.StayAtSite();
-        }
 
-        CampaignGraph graph = (await _campaign.FreezeAsync(default)).Graph;
+        CampaignGraph graph =
+            OnlyStaying((await _campaign.FreezeAsync(default)).Graph, "copy", marked == "reader" ? "read" : "");
 
         Assert.Equal(mayLeave, KeptData.MayLeave(graph, graph.Activities[0]));
     }
@@ -265,6 +263,14 @@ public sealed class KeptDataTests
         Assert.Equal(isReleased, refusal is null);
         Assert.True(isReleased || refusal!.Message.Contains("ReleaseFromSite() on 'summary'"));
     }
+
+    // The SDK keeps every step without a placement beside a kept path, which would hide the rules of the agents.
+    private static CampaignGraph OnlyStaying(CampaignGraph graph, params string[] names) => CampaignGraph.Create(
+        graph.Id,
+        graph.Name,
+        [.. graph.Activities.Select(one => one with { StaysAtSite = names.Contains(one.Name) })],
+        graph.Files,
+        graph.Settings);
 
     private static CampaignGraph Grow(CampaignGraph graph, string generator, string item)
     {
