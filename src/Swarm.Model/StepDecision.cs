@@ -16,6 +16,9 @@ internal static class StepDecision
     /// <summary>The same for a set-up or a clean-up that has completed.</summary>
     internal const long Repeated = 2;
 
+    /// <summary>The same for an at-most-once step that has started, but has no result.</summary>
+    internal const long Spent = 4;
+
     internal static long Of(ActivitySpec step)
     {
         IEnumerable<string> named = step.Options.Where(option => option.Key is "each" or "count" or "elements")

@@ -4,7 +4,7 @@ using Swarm.Sdk.Steering;
 namespace Swarm.Sdk;
 
 // What the program can do with a step while its campaign runs.
-public sealed partial class Activity
+public sealed partial class Activity : Awaiting.IAwaitableStep
 {
     /// <summary>
     /// Waits until it has completed. Without <see cref="Campaign.DispatchAsync(CancellationToken)"/>, this sends the

@@ -58,6 +58,11 @@ public sealed partial class Campaign
     /// <exception cref="StepException">The set-up has failed.</exception>
     public async Task<IAsyncDisposable> SetUpAsync(Activity setUp, Func<Activity> cleanUp)
     {
+        if (setUp.Campaign != this)
+        {
+            throw new ArgumentException("The set-up is a step of another campaign.", nameof(setUp));
+        }
+
         CleanUp undo = new(cleanUp);
 #pragma warning disable CA2007 // The steps belong on the program's thread.
         try

@@ -143,14 +143,6 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
         : trace.CanRetry ? Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}")
         : ResumeStep();
 
-    /// <summary>How an edited program goes on; none for that of a trigger.</summary>
-    internal NextStep[] ContinueStep()
-    {
-        string command = ResumeCommand.AfterEdit(context.CommandLine, trace.Id, context.AgentFlag);
-        string text = $"Keep what has finished, and go on with the corrected program{ResumeCommand.NoteOn(command)}";
-        return ResumeCommand.IsOfTrigger(context.CommandLine) ? [] : [new(text, command)];
-    }
-
     internal NextStep ResumeStep()
     {
         if (ResumeCommand.IsOfPegasus(context.CommandLine))
@@ -163,6 +155,15 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
             return trace.CanRetry
                 ? RetryStep("Run it again; after a change of the campaign file, update the trigger instead")
                 : new NextStep("Update the trigger with the corrected campaign file, or wait for its next firing");
+        }
+
+        if (trace.Program != ProgramState.None)
+        {
+            string edited = ResumeCommand.AfterEdit(context.CommandLine, trace.Id, context.AgentFlag);
+            return new NextStep(
+                "Keep what has finished and go on with the corrected program; --resume would run changed steps again"
+                + ResumeCommand.NoteOn(edited),
+                edited);
         }
 
         string command =

@@ -28,7 +28,7 @@ internal static class ProgramRule
                 Evidence = trace.HasMessages ? AnalysisScope.Line(trace.ProgramFailure) : AnalysisScope.NoMessage,
                 Details = ["Its unfinished steps were canceled."],
                 Micros = scope.Now,
-                NextSteps = [.. scope.ContinueStep(), scope.ResumeStep()],
+                NextSteps = [scope.ResumeStep()],
             };
         }
 

@@ -104,10 +104,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
                 : ($"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", resume);
             bool isFutile = ResumeCommand.IsOfTrigger(line) && summary.Program == ProgramState.Failed;
             string edited = ResumeCommand.AfterEdit(line, id, context.AgentFlag);
-
-            // A resume that has met a finished measurement names the campaign to continue in its error.
-            bool goesOn = summary.Program != ProgramState.None && !ResumeCommand.IsOfTrigger(line)
-                && !report.Activities.Any(one => one.Code == ErrorCode.AlreadyStarted);
+            bool goesOn = summary.Program != ProgramState.None && !ResumeCommand.IsOfTrigger(line);
             overview.Lines("", "after a fix, keep all that has finished and go on", goesOn ? [edited] : []);
             overview.Lines("", title, isFutile ? [] : [command]);
         }

@@ -48,21 +48,21 @@ internal static class CancelCommand
             .Field("campaign", "campaign", id)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
             .WithQuiet(id));
-        context.Terminal.WriteMessage(await DescribeStopAsync(client, id, context, cancellationToken));
+        context.Terminal.WriteMessage(canceled ? await DescribeStopAsync(client, id, context, cancellationToken) : []);
         return ExitCode.Done;
     }
 
-    /// <summary>The lines about a canceled campaign that is still in its safe stop; none for any other.</summary>
+    /// <summary>The lines about the clean-up of a canceled program; none for any other campaign.</summary>
     internal static async Task<string[]> DescribeStopAsync(
         SwarmClient client, string id, CommandContext context, CancellationToken cancellationToken)
     {
         CampaignSummary summary = await client.SummaryOfAsync(id, cancellationToken);
         if (summary.Program == ProgramState.None || summary.State.IsFinal())
         {
-            return [];
+            return summary.Program == ProgramState.Canceled ? ["It has ended at once, without any clean-up."] : [];
         }
 
-        string again = $"  end it at once: swarm campaign cancel {id}{context.AgentFlag}";
+        string again = $"  end it at once, without its clean-up: swarm campaign cancel {id}{context.AgentFlag}";
         if (summary.Program != ProgramState.Absent)
         {
             return ["Its started at-most-once steps, its clean-up and its hooks still run.", again];

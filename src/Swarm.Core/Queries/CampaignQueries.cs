@@ -79,6 +79,12 @@ public sealed class CampaignQueries
     /// <summary>Whether an activity's end stands if an edited program continues the campaign.</summary>
     public bool Stands(int index) => StandingSteps.Include(_campaign, index);
 
+    /// <summary>Whether an at-most-once activity has used its start.</summary>
+    public bool HasStarted(int index) => _campaign.Starts.IsUsed(index);
+
+    /// <summary>Whether a safe stop of its program has begun.</summary>
+    public bool IsStopping => _campaign.Program?.Stop is not null;
+
     /// <summary>The first completed activity that has cleaned up without a declared set-up; null for none.</summary>
     public string? LooseCleanUp => Graph.Activities.Where((step, index) => !step.RunsEachTime
             && StandingSteps.IsCleanUp(_campaign, index)

@@ -9,5 +9,6 @@ namespace Swarm.Sdk.Awaiting;
 public static class StepAwaiting
 {
     /// <summary>Lets <c>await</c> call <see cref="Activity.WaitAsync"/>.</summary>
-    public static TaskAwaiter GetAwaiter(this Activity step) => step.WaitAsync().GetAwaiter();
+    public static TaskAwaiter GetAwaiter<T>(this T step)
+        where T : IAwaitableStep => step.WaitAsync().GetAwaiter();
 }

@@ -141,6 +141,11 @@ internal sealed class OpenCampaign
 
             ThrowIfStopped();
             IsClosed = true;
+            if (_rehearsal is not null)
+            {
+                EndRehearsal(exits: fatal is not null);
+            }
+
             IEnumerable<CarriedFile> marks = ProgramReads.MarksOf(_deliveries.TakeAwaited());
             _sender?.Add([], marks.Where(mark => !_replay.Files.ContainsKey(mark.Path)), [], []);
             ProgramState end = failure is null ? ProgramState.Completed : ProgramState.Failed;
@@ -178,11 +183,7 @@ internal sealed class OpenCampaign
         Ends.Spare(latest.Where(step => step.IsCleanUp || step.RunsEachTime).Select(step => step.Name));
         if (_rehearsal?.Check(latest, Ends) == true)
         {
-            ProgramExit.Remove(this);
-#pragma warning disable VSTHRD002 // The program must not go on.
-            CampaignNotice.ReportAsync(_rehearsal.Report()).GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
-            ProgramExit.Exit(ExitCode.Done);
+            EndRehearsal(exits: true);
         }
 
         ActivitySpec[] steps = _rehearsal is null ? _replay.FindNew(latest) : [];
@@ -204,6 +205,18 @@ internal sealed class OpenCampaign
         {
             _files.Clear();
             _uploads.Clear();
+        }
+    }
+
+    private void EndRehearsal(bool exits)
+    {
+        ProgramExit.Remove(this);
+#pragma warning disable VSTHRD002 // The program must not go on.
+        CampaignNotice.ReportAsync(_rehearsal!.Report()).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        if (exits)
+        {
+            ProgramExit.Exit(ExitCode.Done);
         }
     }
 
@@ -249,7 +262,7 @@ internal sealed class OpenCampaign
     {
         lock (_warned)
         {
-            if (_warned.Add(warning))
+            if (_warned.Add(warning) && _rehearsal is null)
             {
                 Run.Client.Connection.OnNote?.Invoke($"Warning: {warning}.");
             }

@@ -30,7 +30,9 @@ internal static class ProgramExit
     {
         if (Environment.ExitCode == ExitCode.Done && ProgramScheduler.OfProcess is { } scheduler)
         {
+#pragma warning disable VSTHRD002 // The process ends when this returns.
             Task.WaitAny(scheduler.DrainAsync(countsVoids: true), s_crash.Task);
+#pragma warning restore VSTHRD002
         }
     }
 

@@ -15,6 +15,7 @@ internal sealed class Rehearsal
     private readonly string _latest;
     private readonly Dictionary<string, RecordedStep> _steps;
     private readonly HashSet<string> _standing;
+    private readonly HashSet<string> _spent;
     private readonly List<string> _changed = [];
     private string? _forced;
 
@@ -23,6 +24,7 @@ internal sealed class Rehearsal
         (Past, _latest, Recorded) = (past, latest, recorded);
         _steps = recorded.Steps.ToDictionary(step => step.Name);
         _standing = [.. recorded.Required.Select(step => step.Name)];
+        _spent = [.. _steps.Values.Where(step => step.Decision == StepDecision.Spent).Select(step => step.Name)];
         Replay = new(past, recorded);
     }
 
@@ -51,7 +53,13 @@ internal sealed class Rehearsal
 
         CampaignId id = CampaignId.Parse(past.Id);
         RecordedProgram recorded = (await new ProgramClient(client, id).ReadPastAsync(false).ConfigureAwait(false))!;
-        return past.Program == ProgramState.None
+        if (CampaignId.TryParse(recorded.FullerPast, out CampaignId fuller))
+        {
+            id = fuller;
+            recorded = (await new ProgramClient(client, id).ReadPastAsync(false).ConfigureAwait(false))!;
+        }
+
+        return recorded.State == ProgramState.None
                 ? throw Refuse($"Campaign {id} was submitted whole, so it has no program to continue. Use --resume.")
             : !recorded.KeepsSeen ? throw Refuse("--continue needs agents of Swarm 0.6. Upgrade them, or use --resume.")
             : !latest.State.IsFinal() && (latest.Program == ProgramState.Running || latest.Running > 0)
@@ -66,7 +74,7 @@ internal sealed class Rehearsal
 
     /// <summary>Compares some new steps of the program with the past.</summary>
     /// <returns>Whether the check is over.</returns>
-    /// <exception cref="SwarmException">A step that stands has other arguments now.</exception>
+    /// <exception cref="SwarmException">One that stands has other arguments, or one could not start again.</exception>
     internal bool Check(IReadOnlyList<ActivitySpec> steps, StepEnds ends)
     {
         List<ActivitySpec> compared = [];
@@ -84,6 +92,12 @@ internal sealed class Rehearsal
                 _changed.AddRange(step.Declaration == old.Declaration || step.RunsEachTime ? [] : [step.Name]);
                 compared.Add(step with { Declaration = old.Declaration });
             }
+            else if (_spent.Remove(step.Name) && step is { StartsOnce: true, IsForced: false })
+            {
+                string name = Printable.Of(step.Name, 200);
+                throw Refuse($"'{name}' has started in campaign {Past} without a result, and starts at most once. Let "
+                    + $"the program skip it, or add --rerun {ShellWords.Quote(name)} to start it again.");
+            }
             else if (step.RunsEachTime && old?.Decision != StepDecision.Repeated)
             {
                 ends.OnEvent(new(0, default, step.Name, ActivityState.Completed, 1, "", default, "", RunFigures.None));
@@ -95,7 +109,7 @@ internal sealed class Rehearsal
         }
 
         _ = Replay.FindNew(compared);
-        return Replay.IsComplete || _forced is not null;
+        return (Replay.IsComplete && (_spent.Count == 0 || Replay.NewSteps > 0)) || _forced is not null;
     }
 
     internal RehearsalReport Report()

@@ -68,8 +68,9 @@ internal sealed class Replay(CampaignId id, RecordedProgram? recorded)
                 {
                     added.Add(step);
                 }
-                else if (declaration != step.Declaration)
+                else if (declaration != step.Declaration && recorded is not { IsStopping: true })
                 {
+                    // After a stop only the clean-up can run, and an edit must not keep it from that.
                     throw Stop($"its step {Name(step.Name)}{Place()} has another command, code, value or file");
                 }
             }

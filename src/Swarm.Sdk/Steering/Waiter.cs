@@ -38,8 +38,10 @@ internal abstract class Waiter(string step, IReadOnlyList<string> activities)
     /// <summary>Begins to read its result, unless it has failed or begun.</summary>
     internal abstract Task PrepareAsync();
 
-    /// <summary>Begins that early. The waiter keeps the task, and its delivery waits for it.</summary>
+    /// <summary>Begins that early.</summary>
+#pragma warning disable VSTHRD110 // The waiter keeps the task, and its delivery waits for it.
     internal void Prefetch() => PrepareAsync();
+#pragma warning restore VSTHRD110
 
     /// <summary>Gives the program what was prepared.</summary>
     internal abstract void Deliver();

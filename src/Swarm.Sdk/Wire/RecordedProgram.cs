@@ -41,6 +41,12 @@ internal sealed class RecordedProgram(V1.ProgramPage whole)
 
     internal IEnumerable<CampaignEvent> PastFailures => whole.PastFailures.Select(CampaignMapper.Of);
 
+    /// <summary>The campaign to continue instead, because this resume has not got as far; empty for none.</summary>
+    internal string FullerPast => whole.FullerPast;
+
+    /// <summary>Whether a safe stop has begun.</summary>
+    internal bool IsStopping => whole.Stopping;
+
     /// <summary>The first completed step that has cleaned up without a declared set-up; empty for none.</summary>
     internal string LooseCleanUp => whole.LooseCleanUp;
 

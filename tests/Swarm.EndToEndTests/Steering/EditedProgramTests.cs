@@ -31,8 +31,9 @@ public sealed class EditedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
         swarm.Home.File("acquire.sh", $"#!/bin/sh\necho new {record}");
 
         CommandResult resumed = await RunAsync(swarm.Home, edited.Replace("try", "if (args is [_]) try"), "--resume");
-        CommandResult dry = await RunAsync(swarm.Home, edited, "--continue", IdOf(failed), "--dry-run");
-        CommandResult continued = (await RunAsync(swarm.Home, edited, "--continue", IdOf(failed))).AssertSuccess();
+        (await FinishAsync(swarm.Home, ["pool", "snapshot"])).AssertSuccess();
+        CommandResult dry = await RunAsync(swarm.Home, edited, "--continue", "--dry-run");
+        CommandResult continued = (await RunAsync(swarm.Home, edited, "--continue")).AssertSuccess();
         CommandResult lineage = await FinishAsync(swarm.Home, ["data", "lineage", $"{IdOf(continued)}/measure-1"]);
 
         Assert.Contains($"--continue {IdOf(failed)}", failed.Output);
@@ -63,15 +64,38 @@ public sealed class EditedProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm
         CommandResult otherPath = await EditAsync("round", "await c.Noop($\"check{round}\")", "3", "--continue");
         (await EditAsync(Marked, "", "3", "--continue", "--detach", "--id", "marked")).AssertSuccess();
         (await FinishAsync(swarm.Home, ["campaign", "watch", "marked"])).AssertSuccess();
+        CommandResult graph = (await FinishAsync(swarm.Home, ["campaign", "graph", "marked"])).AssertSuccess();
         CommandResult again = (await EditAsync(Marked, "", "4", "--continue")).AssertSuccess();
         (await EditAsync(Marked, "", "4", "--continue", "--id", IdOf(again))).AssertSuccess();
 
         otherValue.AssertEnded(ExitCode.Usage, "'measure-1' (c.cs:6) has another command line", "HasChanged");
         otherPath.AssertEnded(ExitCode.Usage, "adds 'check0' (c.cs:5) in place of 'measure-0'");
+        Assert.Contains("->", graph.Output);
         Assert.Equal(["0", "1", "20", "30"], swarm.Executions());
 
         Task<CommandResult> EditAsync(string spot, string extra, string rounds, params string[] flags) =>
             RunAsync(swarm.Home, body.Replace("SPOT", spot).Replace("EXTRA", extra), [.. flags, "--", rounds]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_measurement_without_a_result_has_to_be_skipped_or_named()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string body = $$"""
+            await c.Noop("first");
+            foreach (string spot in args)
+                await c.Step(spot).Bash($"echo {spot} >> {{swarm.ExecutionLog}}; test -e fixed").AtMostOnce();
+            """.Replace("fixed", swarm.Home.File("fixed"));
+        string id = IdOf(await RunAsync(swarm.Home, body, "--", "spot"));
+        swarm.Open("fixed");
+
+        CommandResult refused = await RunAsync(swarm.Home, body, "--continue", id, "--", "spot");
+        (await RunAsync(swarm.Home, body, "--continue", id, "--dry-run")).AssertSuccess();
+        (await RunAsync(swarm.Home, body, "--continue", id, "--dry-run", "--", "other")).AssertSuccess();
+        (await RunAsync(swarm.Home, body, "--continue", id, "--rerun", "spot", "--", "spot")).AssertSuccess();
+
+        refused.AssertEnded(ExitCode.Usage, "Let the program skip it, or add --rerun spot");
+        Assert.Equal(["spot", "spot"], swarm.Executions());
     }
 
     [RequiresTool("nats-server")]

@@ -40,7 +40,7 @@ public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         CommandResult shown = await FinishAsync(swarm.Home, ["campaign", "show", "absent"]);
         CommandResult analysis = await FinishAsync(swarm.Home, ["campaign", "analyze", "absent"]);
         swarm.Open("absent");
-        CommandResult cleaned = await FinishAsync(swarm.Home, ["campaign", "run", "c.cs", "--id", "absent"]);
+        CommandResult cleaned = await RunAsync(swarm.Home, Shift(swarm, "edited"), "--id", "absent");
 
         Assert.All([canceled.Error, shown.Output, analysis.Output], text => Assert.Contains("has not run", text));
         cleaned.AssertEnded(ExitCode.Canceled);

@@ -39,8 +39,22 @@ internal sealed class EarlierEnds
     [
         .. past.Graph.Activities.Select((step, index) => past.Stands(index) ? 1
             : step.RunsEachTime && past.Activity(index).State == ActivityState.Completed ? StepDecision.Repeated
-            : StepDecision.None),
+            : past.HasStarted(index) ? StepDecision.Spent : StepDecision.None),
     ];
+
+    /// <summary>
+    /// The resumed campaign with the most at-most-once results, if one lacks some of those and has made none itself.
+    /// </summary>
+    internal static CampaignId? FindFuller(CoreQueries queries, CampaignQueries campaign)
+    {
+        List<CampaignQueries> chain = [campaign, .. queries.ResumedBy(campaign)];
+        int maker = chain.FindIndex(one => ResultsOf(one).Any(index => one.OriginOf(index) is null));
+        CampaignId? fullest = chain.Take(maker + 1).MaxBy(one => ResultsOf(one).Count())?.Graph.Id;
+        return fullest == campaign.Graph.Id ? null : fullest;
+
+        static IEnumerable<int> ResultsOf(CampaignQueries one) => Enumerable.Range(0, one.Graph.Activities.Count).Where(
+            index => one.Graph.Activities[index].StartsOnce && one.Activity(index).State == ActivityState.Completed);
+    }
 
     internal IEnumerable<V1.ProgramPage> ToPages(CampaignWatch watch)
     {
@@ -55,7 +69,7 @@ internal sealed class EarlierEnds
         ActivitySpec[] standing =
             [.. past.Activities.Where((step, index) => _decisions[index] == 1 && step.Declaration != 0)];
         IEnumerable<string> ends = EndsIn(watch)
-            .Where(end => past.TryFind(end.Step.Name, out int index) && _decisions[index] != StepDecision.None
+            .Where(end => past.TryFind(end.Step.Name, out int index) && _decisions[index] is 1 or StepDecision.Repeated
                 && HasCounted(end.Graph, end.Change, past.Activities[index]))
             .Select(end => end.Step.Name).Distinct();
         IEnumerable<V1.CampaignChange> failures = _pasts.SelectMany(graph => watch.ChangesOf(graph.Id)

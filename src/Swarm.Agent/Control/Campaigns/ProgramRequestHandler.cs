@@ -92,6 +92,8 @@ internal sealed class ProgramRequestHandler(
                     LastChange = found.Header.LastChange,
                     KeepsSeen = core.Queries.Protocol >= ProtocolVersion.SeenResults,
                     LooseCleanUp = request.AsPast ? found.LooseCleanUp ?? "" : "",
+                    FullerPast = request.AsPast ? EarlierEnds.FindFuller(core.Queries, found)?.Text ?? "" : "",
+                    Stopping = found.IsStopping,
                 };
                 return (state, found.Graph, request.OnlyState ? null : new EarlierEnds(core.Queries, found),
                     request is { AsPast: true, OnlyState: false } ? EarlierEnds.KindsIn(found) : []);

@@ -16,7 +16,8 @@ internal static class TraceEncoder
         ActivityKinds kinds = ActivityKinds.Of(graph);
         int known = Enumerable.Range(0, from).Select(kinds.IndexOf).DefaultIfEmpty(-1).Max() + 1;
         V1.ActivityColumnPage page = new();
-        AwaitedStep? latest = graph.Activities.Take(from).SelectMany(one => one.Awaited).LastOrDefault();
+        AwaitedStep? latest = graph.Activities.Take(from).SelectMany(one => one.Awaited).Cast<AwaitedStep?>()
+            .LastOrDefault();
         for (int i = from, bytes = 0; i < graph.Activities.Count; i++)
         {
             ActivitySpec spec = graph.Activities[i];

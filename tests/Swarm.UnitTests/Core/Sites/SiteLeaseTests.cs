@@ -1,9 +1,7 @@
 using Swarm.Core.Authorisation;
-using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
-using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;

@@ -79,12 +79,12 @@ public sealed class ThrownExceptionTests
     [InlineData("x\n")]
     public void A_huge_message_is_printed_in_part(string piece)
     {
-        ArgumentException thrown = new(string.Concat(Enumerable.Repeat(piece, 10_000_000)), "rate");
+        ArgumentException thrown = new(string.Concat(Enumerable.Repeat(piece, 10_000_000)), nameof(piece));
 
         PluginOutcome outcome = OutcomeOf(thrown, out string printed);
 
         Assert.InRange(printed.Length, 1000, 20_000);
-        Assert.Equal("rate", Assert.IsType<ArgumentException>(InnerOf(outcome.Facts)).ParamName);
+        Assert.Equal(nameof(piece), Assert.IsType<ArgumentException>(InnerOf(outcome.Facts)).ParamName);
     }
 
     [Theory]
