@@ -48,7 +48,8 @@ internal static class CancelCommand
             .Field("campaign", "campaign", id)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
             .WithQuiet(id));
-        context.Terminal.WriteMessage(canceled ? await DescribeStopAsync(client, id, context, cancellationToken) : []);
+        context.Terminal.WriteMessage(
+            canceled ? await DescribeStopAsync(client, id, context, cancellationToken) : []);
         return ExitCode.Done;
     }
 

@@ -61,7 +61,7 @@ internal static partial class CompilerHints
         "CS1010" or "CS1039" or "CS8997" or "CS8999" or "CS9000" => Lines,
 
         // The names of types and members are the same in each language of the compiler.
-        "CS1061" or "CS1929" when NotAwaitable().IsMatch(error.Groups["text"].Value) => Await,
+        "CS1061" or "CS0311" when NotAwaitable().IsMatch(error.Groups["text"].Value) => Await,
 
         // A syntax error or an unknown name, which may be the shell's text between braces.
         "CS0103" or "CS1003" or "CS1056" or "CS1073" or "CS1525" or "CS1733" or "CS8089" =>
@@ -97,7 +97,7 @@ internal static partial class CompilerHints
         RegexOptions.Multiline)]
     private static partial Regex Error();
 
-    [GeneratedRegex(@"\b(Activity|Output)\b.*\bGetAwaiter\b")]
+    [GeneratedRegex(@"\b(Activity|Output)\b.*\b(GetAwaiter|IAwaitableStep)\b")]
     private static partial Regex NotAwaitable();
 
     [GeneratedRegex("""\$@?"(\\.|[^"\\])*$""")]

@@ -26,7 +26,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         await KillAfterEachStepAsync(seed: 3, isOrdered: true);
         await KillAfterEachStepAsync(seed: 4, isOrdered: false);
 
-        static ChildProgram Burn() => ChildProgram.Start(["timeout", "600", "sh", "-c", "while :; do :; done"], []);
+        static ChildProgram Burn() => ChildProgram.Start(["sh", "-c", "ulimit -t 600; while :; do :; done"], []);
     }
 
     [RequiresTool("nats-server")]

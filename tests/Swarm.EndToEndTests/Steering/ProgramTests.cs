@@ -209,8 +209,8 @@ public sealed class ProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             JsonElement analysis = await swarm.JsonAsync("campaign", "analyze", id);
             JsonElement finding = Assert.Single(analysis.GetProperty("findings").EnumerateArray());
             Assert.Contains(cause, finding.GetProperty("evidence").GetString());
-            Assert.Contains($"--resume {id}", $"{finding.GetProperty("nextSteps")}");
-            (await swarm.RunAsync("campaign", "retry", id)).AssertEnded(ExitCode.Usage, $"--resume {id}");
+            Assert.Contains($"--continue {id}", $"{finding.GetProperty("nextSteps")}");
+            (await swarm.RunAsync("campaign", "retry", id)).AssertEnded(ExitCode.Usage, $"--continue {id}");
         }
     }
 
@@ -283,7 +283,7 @@ public sealed class ProgramTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         Assert.Equal(ExitCode.Canceled, (await run.WaitAsync(Limit)).ExitCode);
         (await swarm.RunAsync("campaign", "run", "c.cs", "--id", "stopped"))
-            .AssertEnded(ExitCode.Usage, "--resume stopped");
+            .AssertEnded(ExitCode.Usage, "--continue stopped");
     }
 
     [RequiresTool("nats-server")]

@@ -195,7 +195,7 @@ internal sealed class CampaignRequestHandler(
                     throw new SwarmException(
                         ErrorCode.CampaignConflict,
                         $"campaign {found.Graph.Id} cannot be retried, because its program did not complete; run its "
-                        + $"file again with --resume {found.Graph.Id}, which reuses the completed steps");
+                        + $"file again with --continue {found.Graph.Id}, which keeps the finished steps");
                 }
 
                 int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
