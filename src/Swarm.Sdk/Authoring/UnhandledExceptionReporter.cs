@@ -43,6 +43,8 @@ internal static class UnhandledExceptionReporter
         SwarmException? error = CauseOf(args.ExceptionObject);
         if ((obstacle ?? error) is not null || Steering.HostedProgram.IsRunning)
         {
+            // A wait that the obstacle has ended says nothing more.
+            error = obstacle is not null && error?.Code == ErrorCode.Canceled ? obstacle : error;
             string?[] lines = [error?.Message ?? $"{args.ExceptionObject}", obstacle?.Message ?? RemedyFor(error)];
             Array.ForEach([.. lines.OfType<string>().Distinct()], Console.Error.WriteLine);
             Steering.ProgramExit.Exit((obstacle ?? error) is { } known ? ExitCode.Of(known) : ExitCode.Failed);

@@ -12,6 +12,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// </remarks>
 internal sealed class EarlierEnds
 {
+    private const int MaxResumed = 64;
     private const int PageSize = 4096;
     private const int FailuresPerPage = 64;
 
@@ -24,7 +25,7 @@ internal sealed class EarlierEnds
 
     internal EarlierEnds(CoreQueries queries, CampaignQueries campaign)
     {
-        CampaignQueries[] chain = [campaign, .. queries.ResumedBy(campaign)];
+        List<CampaignQueries> chain = ChainOf(queries, campaign);
         _resumed = [.. chain.Skip(1).Zip(chain, (earlier, later) => (earlier.Graph, later.AcceptedMicros)).Reverse()];
         foreach (CampaignQueries earlier in chain.Skip(1)
             .Where(one => one.Graph.Id == (_pasts.LastOrDefault() ?? campaign.Graph).Settings.Continues))
@@ -47,7 +48,7 @@ internal sealed class EarlierEnds
     /// </summary>
     internal static CampaignId? FindFuller(CoreQueries queries, CampaignQueries campaign)
     {
-        List<CampaignQueries> chain = [campaign, .. queries.ResumedBy(campaign)];
+        List<CampaignQueries> chain = ChainOf(queries, campaign);
         int maker = chain.FindIndex(one => ResultsOf(one).Any(index => one.OriginOf(index) is null));
         CampaignId? fullest = chain.Take(maker + 1).MaxBy(one => ResultsOf(one).Count())?.Graph.Id;
         return fullest == campaign.Graph.Id ? null : fullest;
@@ -84,6 +85,20 @@ internal sealed class EarlierEnds
             .. ends.Chunk(PageSize).Select(some => new V1.ProgramPage { PastEnds = { some } }),
             .. failures.Chunk(FailuresPerPage).Select(some => new V1.ProgramPage { PastFailures = { some } }),
         ];
+    }
+
+    // The campaign and those that it resumes, nearest first. Once it has ended, they may be in the archive.
+    private static List<CampaignQueries> ChainOf(CoreQueries queries, CampaignQueries campaign)
+    {
+        List<CampaignQueries> chain = [campaign];
+        while (chain.Count <= MaxResumed && chain[^1].Graph.Settings.ResumeFrom is { } id
+            && queries.Find(id) is { } earlier && earlier.Owner.Name == campaign.Owner.Name
+            && earlier.Header.Accepted < chain[^1].Header.Accepted)
+        {
+            chain.Add(earlier);
+        }
+
+        return chain;
     }
 
     // Whether an end has decided the place of a step for the program of the past, which may have been a resume itself.
