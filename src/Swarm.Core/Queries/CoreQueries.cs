@@ -236,10 +236,6 @@ public sealed partial class CoreQueries
         : HeaderOf(id) is not { IsDeleted: false } header ? null
         : _findArchived?.Invoke(header) ?? throw new CampaignArchivedException(header);
 
-    /// <summary>The campaigns in memory that one resumes, nearest first.</summary>
-    public IEnumerable<CampaignQueries> ResumedBy(CampaignQueries campaign) =>
-        _state.Ledger.Finder.ResumedBy(campaign.Record).Select(earlier => new CampaignQueries(earlier));
-
     /// <summary>
     /// Estimates the cost of an activity at each member, best first. The campaign need not have been submitted.
     /// </summary>
