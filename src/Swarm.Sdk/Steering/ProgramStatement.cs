@@ -41,22 +41,27 @@ internal sealed class ProgramStatement(string place, int start)
         }
 
         MethodDefinitionHandle handle = MetadataTokens.MethodDefinitionHandle(method.MetadataToken);
-        Dictionary<int, string> places = symbols.GetMethodDebugInformation(handle).GetSequencePoints()
-            .Where(point => !point.IsHidden).ToDictionary(point => point.Offset, point => symbols.PlaceOf(point));
+        Dictionary<int, string?> places = symbols.GetMethodDebugInformation(handle).GetSequencePoints()
+            .ToDictionary(point => point.Offset, point => point.IsHidden ? null : symbols.PlaceOf(point));
         HashSet<int> named =
         [
             .. symbols.GetLocalScopes(handle).SelectMany(scope => symbols.GetLocalScope(scope).GetLocalVariables())
                 .Select(symbols.GetLocalVariable)
                 .Where(local => !symbols.GetString(local.Name).Contains('<')).Select(local => local.Index),
         ];
-        int offset = 0;
-        foreach ((OpCode code, object operand) in MethodCode.InstructionsOf(method))
+        (int offset, bool isHidden) = (0, false);
+        (OpCode Code, object Operand)[] body = [.. MethodCode.InstructionsOf(method)];
+        foreach ((int i, (OpCode code, object operand)) in body.Index())
         {
             if (places.TryGetValue(offset, out string? place))
             {
-                all.Add(new(place, offset));
+                isHidden = place is null;
+                all.AddRange(place is null ? [] : [new(place, offset)]);
             }
 
+            // At the end of a scope, an async method clears its variables.
+            bool isClearing = isHidden && (body.ElementAtOrDefault(i - 1).Code == OpCodes.Ldnull
+                || body.ElementAtOrDefault(i + 1).Code == OpCodes.Initobj);
             offset += code.Size + (operand is byte[] bytes && code != OpCodes.Calli ? bytes.Length : sizeof(int));
             object? variable = operand switch
             {
@@ -64,7 +69,7 @@ internal sealed class ProgramStatement(string place, int start)
                 byte[] index when LocalOf(code, index) is { } local && named.Contains(local) => (method, local),
                 _ => null,
             };
-            all.LastOrDefault()?.Add(code, operand, variable, offset);
+            all.LastOrDefault()?.Add(code, operand, isClearing ? null : variable, offset);
         }
 
         return all;

@@ -66,7 +66,9 @@ internal static class ReplayHazards
                 variables.TryAdd(variable, hazard);
             }
 
-            if (controlled.Append(statement).Any(one => one.Calls.Exists(IsDecision))
+            // A statement may print the time beside an awaited value.
+            if (statement.Calls.Exists(call => IsDecision(call) && call.Name != "GetAwaiter")
+                || controlled.Any(one => one.Calls.Exists(IsDecision))
                 || controlled.Any(one => one.Leaves && !one.Calls.Exists(IsAwait)))
             {
                 yield return hazard;

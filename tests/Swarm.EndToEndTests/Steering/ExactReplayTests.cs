@@ -130,6 +130,8 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             if (watch.Elapsed.TotalHours > 1) Console.WriteLine("slow");
             await Task.Delay(TimeSpan.FromSeconds(1) - watch.Elapsed);
             await c.Step("function").Call(() => Random.Shared.Next() + DateTime.Now.Year + new Random(1).Next());
+            var one = c.Step("one").Call(() => 1);
+            Console.WriteLine($"{watch.Elapsed}: {await one}");
             await Task.WhenAny(first, Task.Delay(1000)); // refused
             var random = new Random(); // refused
             await c.Step("random").Run("echo", random.Next());
@@ -143,6 +145,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
                 await c.Noop($"n{i}");
                 if (watch.ElapsedMilliseconds > 1000) break; // refused
             }
+            Console.WriteLine($"it took {watch.Elapsed}");
             """);
 
         IEnumerable<int> expected = File.ReadLines(swarm.Home.File("c.cs")).Index()
