@@ -30,6 +30,8 @@ internal static class Libc
     internal const int SignalHangUp = 1;
     internal const int SignalKill = 9;
     internal const int SignalTerminate = 15;
+    internal const int SignalContinue = 18;
+    internal const int SignalStop = 19;
 
     private const long PidFdOpenNumber = 434;
     private const int GetDescriptorFlags = 1;

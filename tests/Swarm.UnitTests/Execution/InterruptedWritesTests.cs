@@ -19,7 +19,7 @@ public sealed class InterruptedWritesTests : IDisposable
         using (File.Create(Path.Combine(_root, "killed")))
         using (File.Create(Path.Combine(_root, "saved")))
         {
-            writes.Terminate(() => { });
+            writes.Terminate(_ => { }, () => { });
         }
 
         File.SetLastWriteTimeUtc(Path.Combine(_root, "saved"), DateTime.UnixEpoch);

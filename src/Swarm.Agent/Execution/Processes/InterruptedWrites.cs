@@ -11,11 +11,27 @@ internal sealed class InterruptedWrites(string? workspace)
     private (string Name, long? WrittenNanos)[] _terminated = [];
 
     /// <summary>Notes the open files, and sends SIGTERM.</summary>
-    internal void Terminate(Action signal)
+    /// <param name="signal">Sends a signal to all processes of the program.</param>
+    /// <param name="terminate">Sends SIGTERM.</param>
+    internal void Terminate(Action<int> signal, Action terminate)
     {
-        HashSet<string> open = FindOpen();
-        signal();
-        _terminated = [.. open.Select(name => (name, WriteTimeOf(name)))];
+        if (workspace is null)
+        {
+            terminate();
+            return;
+        }
+
+        // Only while the program stands still can a handler's writes be told from earlier ones.
+        signal(Libc.SignalStop);
+        try
+        {
+            _terminated = [.. FindOpen().Select(name => (name, WriteTimeOf(name)))];
+            terminate();
+        }
+        finally
+        {
+            signal(Libc.SignalContinue);
+        }
     }
 
     /// <summary>Notes the files that are still open when the grace period is over.</summary>

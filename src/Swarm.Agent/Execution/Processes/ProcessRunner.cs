@@ -318,11 +318,18 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
             await Task.Delay(signals is null ? TimeSpan.Zero : Skew!.Usual, time, CancellationToken.None);
             bool hasSignal = signals is not null && Witness.Count() != signals;
             OtherGroups others = new(child.Pid, process);
-            writes.Terminate(() =>
-            {
-                Array.ForEach(hasSignal ? [] : others.Find(), group => Libc.SignalGroup(group, Libc.SignalTerminate));
-                child.Terminate(hasSignal);
-            });
+            int[] groups = hasSignal ? [] : others.Find();
+            writes.Terminate(
+                signal =>
+                {
+                    Array.ForEach(groups, group => Libc.SignalGroup(group, signal));
+                    child.Signal(signal);
+                },
+                () =>
+                {
+                    Array.ForEach(groups, group => Libc.SignalGroup(group, Libc.SignalTerminate));
+                    child.Terminate(hasSignal);
+                });
             await WaitOutAsync(child, others, grace, writes);
             return (usage, null);
         }

@@ -17,7 +17,6 @@ internal static class CgroupSpawner
     private const int PageBytes = 4096;
     private const int WordsOfCall = 5;
     private const int LastSignal = 64;
-    private const int SignalStop = 19;
     private const int SignalChild = 17;
     private const int SignalSetBytes = 8;
     private const int SetMask = 2;
@@ -84,7 +83,7 @@ internal static class CgroupSpawner
         using NativeStrings input = new([process.InputPath ?? "/dev/null"]);
         long[] calls =
         [
-            .. Enumerable.Range(1, LastSignal).Where(signal => signal is not (Libc.SignalKill or SignalStop))
+            .. Enumerable.Range(1, LastSignal).Where(signal => signal is not (Libc.SignalKill or Libc.SignalStop))
                 .SelectMany(signal => Row(Call.SignalAction, signal, s_zeros, 0, SignalSetBytes)),
             .. Row(Call.NewSession),
             .. Row(Call.ChangeFolder, folder.First),
