@@ -176,6 +176,11 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         using NetworkStream stream = new(socket);
         byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(notice, LaunchJson.Default.CampaignNotice), (byte)'\n'];
         await stream.WriteAsync(line, cancellationToken).ConfigureAwait(false);
-        await stream.WriteAsync(campaign, cancellationToken).ConfigureAwait(false);
+
+        // The command hangs up once it has all it expects, and even an empty write then fails.
+        if (!campaign.IsEmpty)
+        {
+            await stream.WriteAsync(campaign, cancellationToken).ConfigureAwait(false);
+        }
     }
 }
