@@ -63,7 +63,9 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
         {
             try
             {
-                plugins.AddRange(OfferedPlugins.Of(some));
+                // Every list includes 'expand', which would otherwise be checked once for each word.
+                plugins.AddRange(OfferedPlugins.Of(some)
+                    .Where(one => one.Name != Expansion.Plugin || some is [] or ["built-in" or "expand"]));
             }
             catch (SwarmException unfit)
             {
