@@ -20,9 +20,14 @@ public sealed partial class Activity : Awaiting.IAwaitableStep
     /// <exception cref="SwarmException">It has been sent, or must not run again.</exception>
     internal Activity EachTime()
     {
-        Unsent.RunsEachTime = !Unsent.StartsOnce ? true : throw new SwarmException(
-            ErrorCode.CampaignInvalid,
-            $"'{Printable.Of(Name, 60)}' sets up or cleans up, so each run needs it. Remove its AtMostOnce().");
+        if (Unsent.StartsOnce)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(Name, 60)}' sets up or cleans up, so each run needs it. Remove its AtMostOnce().");
+        }
+
+        Unsent.RunsEachTime = true;
         return this;
     }
 
