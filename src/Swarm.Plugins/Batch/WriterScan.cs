@@ -7,8 +7,8 @@ namespace Swarm.Plugins.Batch;
 internal static class WriterScan
 {
     /// <summary>
-    /// The list in the job's folder, with a path on each line. Its time is that of the scan's start. A file that is
-    /// open for appending is not listed.
+    /// The list, with a path on each line. Its time is that of the scan's start. A file that is open for appending is
+    /// not listed. A job keeps it beside its own folder, which is moved away before the job is canceled.
     /// </summary>
     internal const string List = "writing";
 
@@ -29,7 +29,7 @@ internal static class WriterScan
     internal static string Define(ActivityContext context) => context.Spec.Checkpoint is null
         ? "swarm_scan() { :; }\n"
         : $$"""
-            swarm_list=$swarm_marks/{{List}}$swarm_element
+            mkdir -p "$swarm_marks.scans"; swarm_list=$swarm_marks.scans/{{List}}$swarm_element
             swarm_scan() (
               [ ! -e "$swarm_list.signal" ] && true >"$swarm_list.time" || exit
               find /proc/[0-9]*/fd -perm -u+w -lname {{JobScript.Quote($"*/{Path.GetFileName(context.Folder)}/*")}} \

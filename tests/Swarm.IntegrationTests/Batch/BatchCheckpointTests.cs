@@ -18,6 +18,8 @@ public sealed class BatchCheckpointTests
         const string Line = """
             [ -e state ] && exit; echo 1 > state
             p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
+            list=$(dirname "$(tr '\0' '\n' </proc/$p/cmdline | tail -n 1)").scans/writing
+            until [ "$(find "$list" -newer state 2>/dev/null)" ]; do sleep 0.1; done
             kill -9 $p
             """;
         using TempFolder tools = new();
@@ -55,14 +57,15 @@ public sealed class BatchCheckpointTests
     [InlineData("exec 3> state", false)]
     [InlineData("exec 3>> state", true)]
     [InlineData("true > state; exec 3> other", true)]
-    public async Task A_lost_job_leaves_no_checkpoint_that_it_was_writing(string open, bool isSaved)
+    [InlineData("exec 3> other", false, "exec 3> state; echo half >&3;")]
+    public async Task A_lost_job_leaves_no_checkpoint_that_it_was_writing(string open, bool isSaved, string late = "")
     {
         string line = $$"""
             {{open}}; echo half >&3; touch opened
             p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
-            list=$(dirname "$(tr '\0' '\n' </proc/$p/cmdline | tail -n 1)")/writing
+            list=$(dirname "$(tr '\0' '\n' </proc/$p/cmdline | tail -n 1)").scans/writing
             until [ "$(find "$list" -newer opened 2>/dev/null)" ]; do sleep 0.1; done
-            kill -9 $p
+            {{late}} kill -9 $p
             """;
         using TempFolder tools = new();
         await using TestNet net = TestNet.Create();

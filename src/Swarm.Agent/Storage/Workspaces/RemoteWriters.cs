@@ -51,13 +51,14 @@ internal static class RemoteWriters
 
     /// <summary>Whether the end of a job has killed the writer of one of some files.</summary>
     /// <inheritdoc cref="MayBeWriting" path="/param"/>
-    /// <remarks>A process that has written since the signal has handled it.</remarks>
+    /// <remarks>
+    /// If its processes ended by themselves, one that has written since the signal has handled it. If they were killed,
+    /// any file may be unfinished that has changed since the last scan.
+    /// </remarks>
     internal static bool WereKilled(string root, IReadOnlyDictionary<string, long> files) =>
-        (from list in JobListsIn(root)
-         let signal = TimeOf(list + WriterScan.Stopped) ?? long.MaxValue
-         from name in NamesIn(list, root)
-         where files.TryGetValue(name, out long written) && written <= signal
-         select name).Any();
+        JobListsIn(root).Any(list => TimeOf(list + WriterScan.Stopped) is { } signal
+            ? NamesIn(list, root).Any(name => files.TryGetValue(name, out long written) && written <= signal)
+            : NamesIn(list, root).Any(files.ContainsKey) || files.Values.DefaultIfEmpty().Max() >= TimeOf(list));
 
     private static long? LatestScanOf(string root) => ListsIn(root).Max(TimeOf);
 
@@ -65,7 +66,7 @@ internal static class RemoteWriters
         JobListsIn(root).Concat(new[] { Path.Combine(root, WriterScan.List) }.Where(SharedFiles.Revalidate));
 
     private static IEnumerable<string> JobListsIn(string root) =>
-        from job in Directory.GetDirectories(root, "job*")
+        from job in Directory.GetDirectories(root, "job*.scans")
         where SharedFiles.Revalidate(job)
         from list in Directory.GetFiles(job, $"{WriterScan.List}*")
         where !Path.HasExtension(list) && TimeOf(list + WriterScan.Exited) is null
