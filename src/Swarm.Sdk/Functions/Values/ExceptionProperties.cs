@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections;
 using System.Reflection;
+using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Encodings.Web;
@@ -21,6 +22,8 @@ internal static partial class ExceptionProperties
 
     private static readonly ConstructorInfo s_initialize =
         typeof(Exception).GetConstructor([typeof(string), typeof(Exception)])!;
+
+    private static readonly Func<Exception, string> s_baseMessage = CompileBaseMessage();
 
     /// <summary>Writes an exception. Inner ones that do not fit become plain exceptions that name their type.</summary>
     /// <exception cref="UnsendableException">A field cannot be sent, or all are too large.</exception>
@@ -76,10 +79,10 @@ internal static partial class ExceptionProperties
         }
 
         // The failure has the message on one line, and with what an override adds, such as a parameter's name.
-        string? given = GivenMessage(thrown);
-        if (isInner || given != thrown.Message || (given.Length <= MaxMessageLength && given.Any(char.IsControl)))
+        (string shown, string given) = (thrown.Message, s_baseMessage(thrown));
+        if (isInner || given != shown || (given.Length <= MaxMessageLength && given.Any(char.IsControl)))
         {
-            writer.WriteString("message", given?.Length > MaxMessageLength ? $"{given[..MaxMessageLength]}…" : given);
+            writer.WriteString("message", given.Length > MaxMessageLength ? $"{given[..MaxMessageLength]}…" : given);
         }
 
         writer.WriteNumber("HResult", thrown.HResult);
@@ -192,8 +195,16 @@ internal static partial class ExceptionProperties
     [GeneratedRegex(@"\A[\w.+<>]{1,500}\z")]
     private static partial Regex PlainName();
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_message")]
-    private static extern ref string? GivenMessage(Exception thrown);
+    // What base.Message gives in a class that derives from Exception: the call is not virtual.
+    private static Func<Exception, string> CompileBaseMessage()
+    {
+        DynamicMethod method = new("BaseMessage", typeof(string), [typeof(Exception)]);
+        ILGenerator code = method.GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Call, typeof(Exception).GetProperty(nameof(Exception.Message))!.GetMethod!);
+        code.Emit(OpCodes.Ret);
+        return method.CreateDelegate<Func<Exception, string>>();
+    }
 
     /// <summary>Collects the JSON, and refuses a large value before all of it is written.</summary>
     private sealed class LimitedSink : ValueSink, IBufferWriter<byte>
