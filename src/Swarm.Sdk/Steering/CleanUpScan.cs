@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Steering.Hazards;
 
 namespace Swarm.Sdk.Steering;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Steering.Hazards;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Steering;

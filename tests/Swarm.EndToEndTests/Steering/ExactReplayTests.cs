@@ -148,6 +148,79 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             Console.WriteLine($"it took {watch.Elapsed}");
             """);
 
+        AssertRefusedAtItsMarks(swarm, run);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task The_clock_is_followed_through_calls_objects_and_collections()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            await c.Step("helper").Run("echo", Now());
+            long Now() => DateTime.Now.Ticks; // refused
+            await c.Step("async").Run("echo", await LaterAsync());
+            async Task<int> LaterAsync() { await Task.Yield(); return DateTime.Now.Hour; } // refused
+            await EchoAsync(Guid.NewGuid().ToString()); // refused
+            async Task EchoAsync(string word) => await c.Step("echo").Run("echo", word);
+            List<int> list = [];
+            list.Add(Random.Shared.Next()); // refused
+            foreach (int one in list) await c.Step("each", one).Run("true");
+            Dictionary<string, int> table = new() { ["a"] = Environment.TickCount }; // refused
+            if (table.TryGetValue("a", out int ticks)) await c.Step("ticks").Run("echo", ticks);
+            int[] drawn = [.. Enumerable.Range(0, 3).Select(_ => Random.Shared.Next())]; // refused
+            await c.Step("drawn").Run("echo", drawn[0]);
+            var stamp = new { Time = DateTime.UtcNow }; // refused
+            await c.Step("captured").Call(() => $"{stamp}");
+            bool IsNight() => DateTime.Now.Hour < 6; // refused
+            if (IsNight()) await EchoAsync("night");
+            string shift = DateTime.Now.Hour < 12 ? "early" : "late"; // refused
+            await c.Step("shift").Bash($"echo {shift}");
+            IEnumerable<int> Hours() { yield return DateTime.Now.Hour; } // refused
+            await c.Step("hours").Run("echo", Hours().First());
+            """);
+
+        AssertRefusedAtItsMarks(swarm, run);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task A_program_may_print_and_record_the_time_and_pace_itself_by_it()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            var watch = System.Diagnostics.Stopwatch.StartNew();
+            List<(TimeSpan Took, int Value)> history = [];
+            Console.WriteLine($"{watch.Elapsed}: {await c.Step("both").Call(() => 1)}");
+            for (int i = 0; i < 2; i++)
+            {
+                history.Add((watch.Elapsed, await MeasureAsync(i, DateTime.Now)));
+                if (watch.Elapsed.TotalHours > 1) Console.WriteLine("slow"); else Console.WriteLine("fast");
+                TimeSpan left = TimeSpan.FromMilliseconds(10) - watch.Elapsed;
+                if (left > TimeSpan.Zero) await Task.Delay(left);
+            }
+
+            while (watch.ElapsedMilliseconds < 20) await Task.Delay(1);
+            var best = new { Took = watch.Elapsed, Value = history.Max(one => one.Value) };
+            Console.WriteLine(Show(best.Took));
+            var read = await c.Step("read").Call(() => (Time: Stamp(), Value: 1.5));
+            try { await c.Step("best").Run("echo", Show(best.Value), read.Time.Year); }
+            finally { Console.WriteLine(Show(Stamp())); }
+
+            static string Show(object value) => $"{value}";
+            static DateTime Stamp() => DateTime.UtcNow;
+            async Task<int> MeasureAsync(int round, DateTime start)
+            {
+                Console.WriteLine($"{start}");
+                return await c.Step("measure", round).Call(() => round);
+            }
+            """);
+
+        run.AssertSuccess();
+    }
+
+    private static void AssertRefusedAtItsMarks(TestSwarm swarm, CommandResult run)
+    {
         IEnumerable<int> expected = File.ReadLines(swarm.Home.File("c.cs")).Index()
             .Where(line => line.Item.EndsWith("// refused", StringComparison.Ordinal)).Select(line => line.Index + 1);
         run.AssertEnded(ExitCode.Usage);

@@ -1,0 +1,42 @@
+using System.Reflection;
+using Stopwatch = System.Diagnostics.Stopwatch;
+
+namespace Swarm.Sdk.Steering.Hazards;
+
+/// <summary>Something in a program that a replay could not repeat.</summary>
+internal sealed record Hazard(string What, string Remedy)
+{
+    private const string Effect = "so it could not continue after a crash";
+
+    private static readonly Hazard s_clock = new(
+        $"its steps depend on the clock, {Effect}",
+        "get the time from a step, as in await c.Step(\"now\", round).Call(() => DateTime.UtcNow)");
+
+    private static readonly Hazard s_chance = new(
+        $"its steps depend on a random value, {Effect}",
+        "use new Random(SEED), or get the value from a step, as in await c.Step(\"id\").Call(() => Guid.NewGuid())");
+
+    private static readonly Hazard s_timer = new(
+        $"a timer races with its steps, {Effect}",
+        "limit a step with .Within(…), or race it with c.Step(\"timeout\").Delay(…).WaitAsync()");
+
+    /// <summary>Its file and line.</summary>
+    internal string Place { get; init; } = "";
+
+    /// <summary>The hazard in the result of a method of .NET; null if a replay gets the same result.</summary>
+    internal static Hazard? In(MethodBase call) => (call.DeclaringType, call.Name) switch
+    {
+        (_, "get_Now" or "get_UtcNow" or "get_Today" or "GetUtcNow" or "GetLocalNow" or "get_TickCount"
+            or "get_TickCount64") when call.Module == typeof(DateTime).Module => s_clock,
+        var (type, name) when type == typeof(Stopwatch) && (name.Contains("Elapsed") || name == "GetTimestamp") =>
+            s_clock,
+        var (type, name) when type == typeof(Random) && name is "get_Shared" or ".ctor"
+            && call.GetParameters() is [] => s_chance,
+        var (type, name) when type?.Name == "RandomNumberGenerator" || (type == typeof(Guid) && name == "NewGuid") =>
+            s_chance,
+        (var type, "Delay") when type == typeof(Task) => s_timer,
+        (var type, ".ctor" or "CancelAfter") when type == typeof(CancellationTokenSource)
+            && call.GetParameters() is [_, ..] => s_timer,
+        _ => ProgramCalls.IsTimedWait(call) ? s_timer : null,
+    };
+}

@@ -1,0 +1,265 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using Swarm.Sdk.Functions.Code;
+using static Swarm.Sdk.Steering.Hazards.ValueFlow;
+
+namespace Swarm.Sdk.Steering.Hazards;
+
+/// <summary>Adds a method to a <see cref="ValueFlow"/>, by running its code on nodes in place of values.</summary>
+/// <param name="flow">The graph.</param>
+/// <param name="owner">The token of the method as it was written.</param>
+/// <param name="body">One of its <see cref="BodiesOf"/>.</param>
+internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
+{
+    private readonly ControlFlow _ways = new(body);
+    private readonly MethodVariables _variables = new(flow, owner, body);
+    private readonly List<ProgramStatement> _statements = ProgramStatement.AllOf(body);
+    private readonly Dictionary<int, List<object>> _stacksAt = [];
+    private readonly List<(int Offset, object Node)> _effects = [];
+    private List<object> _stack = [];
+    private int _offset;
+
+    internal void Read()
+    {
+        foreach (ControlFlow.Instruction one in _ways.Instructions)
+        {
+            if (_stacksAt.ContainsKey(one.Offset))
+            {
+                _stack = CarryTo(one.Offset);
+            }
+
+            _offset = one.Offset;
+            Run(one.Code, one.Operand);
+            Array.ForEach(one.Jumps, target => CarryTo(target));
+            _stack = one.GoesOn ? _stack : [];
+        }
+    }
+
+    // The names of StackBehaviour list the operands, as in Popref_popi.
+    private static int CountOf(StackBehaviour operands) =>
+        operands is StackBehaviour.Pop0 or StackBehaviour.Push0 ? 0 : $"{operands}".Count('_') + 1;
+
+    // A method that returns nothing new is called for what it does to its object, as Add is.
+    private static bool ChangesItsObject(MethodBase call) => !call.IsStatic && call.DeclaringType != typeof(string)
+        && call.DeclaringType != typeof(Campaign) && (call is not MethodInfo { ReturnType: var result }
+            || result == typeof(void) || result == typeof(bool) || result == typeof(System.Text.StringBuilder));
+
+    private void Run(OpCode code, object operand)
+    {
+        if (operand is MethodBase called && code.FlowControl == FlowControl.Call)
+        {
+            Call(called, isNew: code == OpCodes.Newobj);
+            return;
+        }
+
+        object[] operands = Pop(code == OpCodes.Ret ? _stack.Count : CountOf(code.StackBehaviourPop));
+        string name = code.Name!;
+        if (operand is MethodBase function && flow.IsOwn(function))
+        {
+            _stack.Add(LambdaOf(function));
+        }
+        else if (_variables.Of(code, operand) is { } variable)
+        {
+            if (name[0] == 's')
+            {
+                Assign(MethodVariables.Write(variable, operands[^1]), operands[^1]);
+            }
+            else
+            {
+                _stack.Add(variable is Field && !flow.IsOwn((FieldInfo)operand) ? Join([variable, .. operands])
+                    : MethodVariables.Read(variable, isAddress: name.TrimEnd('s', '.').EndsWith('a')));
+            }
+        }
+        else if (code == OpCodes.Dup)
+        {
+            _stack.AddRange(operands[0], operands[0]);
+        }
+        else if (code == OpCodes.Ret && operands is [var result] && body.MetadataToken == owner)
+        {
+            Assign(new Result(owner), result);
+        }
+        else if (code.FlowControl == FlowControl.Cond_Branch)
+        {
+            flow.Add(Join(operands), EffectsOf(_offset));
+        }
+        else if (name.StartsWith("st", StringComparison.Ordinal) && operands is [var whole, .., var part])
+        {
+            Assign(MethodVariables.NodeOf(whole), part);
+        }
+        else if (code == OpCodes.Initobj)
+        {
+            (operands[0] as MethodVariables.Temporary)?.Clear();
+        }
+        else if (CountOf(code.StackBehaviourPush) == 1)
+        {
+            _stack.Add(Join(operands));
+        }
+    }
+
+    private void Call(MethodBase call, bool isNew)
+    {
+        ParameterInfo[] parameters = call.GetParameters();
+        object[] given = Pop(parameters.Length + (call.IsStatic || isNew ? 0 : 1));
+        if (call.IsConstructor && !isNew)
+        {
+            (given[0] as MethodVariables.Temporary)?.Clear();
+        }
+
+        object result = new();
+        object[] values = [.. isNew ? [result] : Array.Empty<object>(), .. given.Select(MethodVariables.NodeOf)];
+        if (call.DeclaringType!.IsAssignableTo(typeof(Delegate)) && isNew)
+        {
+            result = values[^1];
+        }
+        else if (ProgramCalls.IsDecision(call))
+        {
+            Decide(Join([.. values, .. parameters.SelectMany(one => _variables.FieldsWithin(one.ParameterType))]));
+        }
+        else if (flow.IsOwn(call) && !call.IsAbstract)
+        {
+            Enter(call, values, result);
+        }
+        else if (call.Name == "SetResult" && call.DeclaringType.Namespace == typeof(IAsyncStateMachine).Namespace)
+        {
+            Assign(new Result(owner), Join(values[1..]));
+        }
+        else if (isNew && MethodVariables.IsTuple(call.DeclaringType))
+        {
+            foreach ((FieldInfo item, object value) in call.DeclaringType.GetFields().Zip(values[1..]))
+            {
+                Assign(MethodVariables.NodeOf(item), value);
+            }
+        }
+        else if (!(call.Name == "get_IsCompleted" && call.DeclaringType.IsAssignableTo(typeof(INotifyCompletion))))
+        {
+            CallLibrary(call, values, result);
+        }
+
+        if (isNew || (call is MethodInfo method && method.ReturnType != typeof(void)))
+        {
+            _stack.Add(result);
+        }
+    }
+
+    private void Enter(MethodBase method, object[] values, object result)
+    {
+        flow.Include(method);
+        flow.Add(new Result(method.MetadataToken), result);
+        Assign(Parameter.CallOf(method.MetadataToken), Parameter.CallOf(owner));
+        foreach ((int i, object value) in values.Index())
+        {
+            Parameter parameter = new(method.MetadataToken, i);
+            flow.Add(value, parameter);
+            flow.Add(value, new[] { result }.Where(_ => flow.IsReturned(parameter)));
+        }
+    }
+
+    // Its result may depend on all that it is given.
+    private void CallLibrary(MethodBase call, object[] values, object result)
+    {
+        object inputs = Join(values.Where(value => value is not Lambda));
+        if (Hazard.In(call) is { } hazard && _statements.FindLast(one => one.Start <= _offset) is { } statement)
+        {
+            hazard = hazard with { Place = statement.Place };
+            flow.Sources.Add(hazard);
+            flow.Add(hazard, inputs);
+        }
+
+        foreach (MethodBase lambda in values.OfType<Lambda>().Select(one => one.Method))
+        {
+            object[] target = lambda.IsStatic ? [] : [new()];
+            Enter(lambda, [.. target, .. lambda.GetParameters().Select(_ => inputs)], result);
+        }
+
+        if (ProgramCalls.IsRace(call) && _statements.Exists(one => one.Calls.Exists(ProgramCalls.Steers)))
+        {
+            Decide(inputs);
+        }
+
+        if (call.DeclaringType != typeof(Campaign))
+        {
+            flow.Add(inputs, result);
+        }
+
+        int first = call.IsStatic ? 0 : 1;
+        IEnumerable<int> changed = call.GetParameters().Where(one => one.IsOut).Select(one => one.Position + first);
+        foreach (int i in ChangesItsObject(call) ? changed.Append(0) : changed)
+        {
+            Assign(values[i], inputs);
+        }
+    }
+
+    // A step gets the variables that its function has captured.
+    private Lambda LambdaOf(MethodBase method)
+    {
+        Lambda lambda = new(method);
+        IEnumerable<object> captured =
+            from one in BodiesOf(method).SelectMany(MethodCode.MembersOf)
+            where one.Member is FieldInfo { IsStatic: false } && one.Member.DeclaringType!.IsDefined(
+                typeof(CompilerGeneratedAttribute))
+            let field = (FieldInfo)one.Member
+            from node in _variables.FieldsWithin(field.FieldType).Append(MethodVariables.NodeOf(field))
+            select node;
+        flow.Add(Join(captured), lambda);
+        return lambda;
+    }
+
+    private void Decide(object value)
+    {
+        flow.Add(Parameter.CallOf(owner), Steps);
+        Assign(Steps, value);
+    }
+
+    private void Assign(object target, object value)
+    {
+        flow.Add(MethodVariables.NodeOf(value), target);
+        _effects.Add((_offset, target));
+    }
+
+    private IEnumerable<object> EffectsOf(int condition)
+    {
+        HashSet<int> controlled = [.. _ways.ControlledBy(condition)];
+        foreach ((_, object node) in _effects.Where(effect => controlled.Contains(effect.Offset)))
+        {
+            yield return node;
+        }
+    }
+
+    // Each arm of a conditional expression leaves its value on the stack.
+    private List<object> CarryTo(int target)
+    {
+        _stacksAt.TryAdd(target, [.. _stack]);
+        List<object> there = _stacksAt[target];
+        for (int i = 0; i < Math.Min(there.Count, _stack.Count); i++)
+        {
+            if (there[i] != _stack[i])
+            {
+                there[i] = _stack[i] as Lambda ?? Join([there[i], _stack[i]]);
+                _effects.Add((_offset, there[i]));
+            }
+        }
+
+        return [.. there];
+    }
+
+    // A handler begins with its exception, which is not on this stack.
+    private object[] Pop(int count)
+    {
+        int known = Math.Min(count, _stack.Count);
+        object[] values = [.. Enumerable.Repeat(new object(), count - known), .. _stack[^known..]];
+        _stack.RemoveRange(_stack.Count - known, known);
+        return values;
+    }
+
+    private object Join(IEnumerable<object> values)
+    {
+        object joined = new();
+        foreach (object value in values)
+        {
+            flow.Add(MethodVariables.NodeOf(value), joined);
+        }
+
+        return joined;
+    }
+}
