@@ -4,11 +4,12 @@ using Swarm.Sdk.Authoring;
 
 namespace Swarm.Analysis.Findings;
 
-/// <summary>Reports a campaign's program that is gone or has failed, and the failures that it has handled.</summary>
+/// <summary>Reports a campaign's program that is gone or has ended early, and the failures that it has handled.</summary>
 internal static class ProgramRule
 {
     internal const string Absent = "program-absent";
     internal const string Failed = "program-failed";
+    internal const string Stopped = "program-stopped";
     internal const string Handled = "handled-failure";
 
     internal static IEnumerable<Finding> Find(AnalysisScope scope)
@@ -17,6 +18,16 @@ internal static class ProgramRule
         if (trace.Program == ProgramState.Absent)
         {
             yield return OfAbsent(scope);
+        }
+
+        if (trace is { Program: ProgramState.Canceled, ProgramFailure: not "" })
+        {
+            yield return new Finding(Stopped, Severity.Warning, "The campaign was canceled")
+            {
+                Evidence = AnalysisScope.Line(trace.ProgramFailure),
+                Micros = scope.Now,
+                NextSteps = [scope.ResumeStep()],
+            };
         }
 
         // Otherwise the failure of a step is the root cause.
@@ -57,7 +68,7 @@ internal static class ProgramRule
         return new Finding(Absent, Severity.Warning, "The campaign's program is not running")
         {
             Evidence = wait?.Reason ?? "it was interrupted, or has been silent for a minute",
-            Details = ["The steps so far still run, but the campaign gets no further ones and cannot end."],
+            Details = ["Until it runs again, the campaign gets no further steps and cannot end."],
             Micros = scope.Now,
             NextSteps =
             [

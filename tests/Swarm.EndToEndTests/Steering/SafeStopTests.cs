@@ -25,6 +25,22 @@ public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_campaign_that_was_ended_at_once_says_why_and_that_it_has_not_cleaned_up()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        (await RunAsync(swarm.Home, Shift(swarm, "now"), "--id", "now", "--detach")).AssertSuccess();
+        await Until.HoldsAsync(() => swarm.Executions().Contains("begin"), Limit, "the measurement has begun");
+
+        (await FinishAsync(swarm.Home, ["campaign", "cancel", "now", "--now", "-r", "smoke"])).AssertSuccess();
+
+        foreach (string view in new[] { "show", "analyze" })
+        {
+            CommandResult shown = await FinishAsync(swarm.Home, ["campaign", view, "now"]);
+            Assert.Contains("without its clean-up: smoke", shown.Output);
+        }
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Without_its_program_a_canceled_campaign_says_how_to_clean_up()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -138,7 +138,8 @@ internal sealed class CampaignRequestHandler(
         if (!isFinal)
         {
             string who = caller.IsNamed ? $"{caller}" : "its user";
-            string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {who}";
+            string reason = request.Reason.Length == 0 ? $"canceled by {who}"
+                : caller.IsNamed ? $"{request.Reason} (by {who})" : request.Reason;
             isCanceled = await submissions.RequestAsync(
                 new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)) { IsSafe = !request.Now },
                 request.Order,
@@ -266,7 +267,7 @@ internal sealed class CampaignRequestHandler(
             reply.RootCause = $"'{name}' failed: {campaign.RootCauseMessage}";
             reply.RootCauseActivity = campaign.Graph.Activities[campaign.RootCause].Name;
         }
-        else if (campaign.Header.Program.State == ProgramState.Failed)
+        else if (campaign.Header.Program.State is ProgramState.Failed or ProgramState.Canceled)
         {
             (reply.RootCause, reply.RootCauseActivity) = (campaign.RootCauseMessage, "");
         }

@@ -285,7 +285,8 @@ internal sealed partial class CampaignLedger
         (campaign.RootCause, campaign.RootCauseMessage) = program.Failures
             .Where(one => program.Stop is null && !program.Excused.Contains(one.Key))
             .Select(one => (one.Key, one.Value))
-            .FirstOrDefault((-1, program.State == ProgramState.Failed ? $"its program has failed: {message}" : ""));
+            .FirstOrDefault((-1, program.State == ProgramState.Failed ? $"its program has failed: {message}"
+                : program.Stop is null ? "" : $"it was stopped: {message}"));
         program.Failures.Clear();
         if (program.State != ProgramState.Completed)
         {

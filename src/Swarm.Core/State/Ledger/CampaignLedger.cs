@@ -250,6 +250,10 @@ internal sealed partial class CampaignLedger
         {
             program.State = ProgramState.Canceled;
             program.Failures.Clear();
+            if (program.HasCleanUp)
+            {
+                campaign.RootCauseMessage = $"it was ended at once, without its clean-up: {canceled.Reason}";
+            }
         }
 
         ChangeReason reason = new(ErrorCode.Canceled, canceled.Reason);
