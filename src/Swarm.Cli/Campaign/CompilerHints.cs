@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Explains the compiler's errors about a shell command in a C# string, and about awaiting a step.</summary>
+/// <summary>Explains the compiler's errors about a shell command in a C# string, and about the use of a step.</summary>
 internal static partial class CompilerHints
 {
     private const int MaxHints = 3;
@@ -25,6 +25,9 @@ internal static partial class CompilerHints
 
     private const string Await = "for an output, write 'await step.Output[\"NAME\"].ReadTextAsync()'; for a step in "
         + "a project, 'await step.WaitAsync()'";
+
+    private const string Order = "a step gets its command first and its settings after that, as in "
+        + "c.Step(\"fit\").Run(…).Within(…)";
 
     /// <summary>The hints for the output of a build, each once.</summary>
     /// <param name="output">The output.</param>
@@ -62,6 +65,7 @@ internal static partial class CompilerHints
 
         // The names of types and members are the same in each language of the compiler.
         "CS1061" or "CS0311" when NotAwaitable().IsMatch(error.Groups["text"].Value) => Await,
+        "CS1061" when error.Groups["text"].Value.Contains(nameof(Sdk.StepBuilder), StringComparison.Ordinal) => Order,
 
         // A syntax error or an unknown name, which may be the shell's text between braces.
         "CS0103" or "CS1003" or "CS1056" or "CS1073" or "CS1525" or "CS1733" or "CS8089" =>

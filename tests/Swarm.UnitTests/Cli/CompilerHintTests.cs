@@ -6,6 +6,11 @@ namespace Swarm.UnitTests.Cli;
 /// <summary>Hints for shell commands in C# strings. The codes and places are those that the compiler reports.</summary>
 public sealed class CompilerHintTests
 {
+    [Fact]
+    public void A_setting_before_the_command_gets_a_hint() => Assert.Contains(
+        "its command first",
+        Assert.Single(CompilerHints.For("/p/c.cs(1,9): error CS1061: 'StepBuilder' does not contain 'On'", _ => [])));
+
     [Theory]
     [InlineData("s.Bash($\"awk '{print ^$1}' {x}\");", "CS1056", "double them ({{print $1}})")]
     [InlineData("s.Bash($\"echo ${^HOME}\");", "CS0103", "double them")]
