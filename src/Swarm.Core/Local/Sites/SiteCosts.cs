@@ -38,7 +38,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
         SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
         DelegationRules.GetRefusalReason(graph, owner, activity, link.Site)
         ?? KeptData.GetRefusalReason(graph, activity)
-        ?? (link is { HeardMicros: > 0, Offer.Protocol: < ProtocolVersion.Leases }
+        ?? (link is { HeardMicros: > 0, State: not LinkState.Unlinked, Offer.Protocol: < ProtocolVersion.Leases }
             ? "that site runs a release that would drop some of its settings; upgrade all agents there" : null);
 
     /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
