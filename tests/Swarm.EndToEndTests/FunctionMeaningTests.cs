@@ -332,7 +332,9 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
             c.Step("write").Call(() => File.WriteAllText("table.csv", File.ReadAllText("{{home.File("k", "1")}}")));
             c.Step("scale").Call(() => S.Scale.Value);
             c.Step("sort").Call(all => Array.Sort(all), new[] { 2, 1 });
+            c.Step("add").Call((n, counter) => counter.Count += n, 1, c.Step("counter").Call(() => new Counter()));
             await c.DispatchAsync();
+            class Counter { public int Count; }
             static class S
             {
                 public static readonly Lazy<string> Scale = new(() => $"{AppContext.GetData("scale")}");
@@ -342,7 +344,8 @@ public sealed class FunctionMeaningTests(SoloSwarm solo, ITestOutputHelper outpu
         Assert.All(
             ["3 failed", "captured 'sums'", "captured 'log'", "outputs: 'table.csv'", "'S.Scale' has another value"],
             text => Assert.Contains(text, result.Output));
-        Assert.Contains("changed its copy of argument 1 and returns nothing", result.Output);
+        Assert.Contains("changed its copy of argument 1 and does not return it", result.Output);
+        Assert.Contains("changed its copy of argument 2", result.Output);
         Assert.Contains("as a string", result.Error);
     }
 }

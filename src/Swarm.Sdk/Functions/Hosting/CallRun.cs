@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Swarm.Sdk.Authoring;
@@ -110,7 +111,7 @@ internal sealed partial class CallRun
         _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
-        _arguments = result == typeof(void) && _writer.Scratch is not null ? new() : null;
+        _arguments = WatchArguments(result, mode == CallMode.Call ? arguments : []);
         WatchNamedFiles(call);
         SharedFunction function = new(
             onCapture => ReadFunction(call.GetProperty("function"), type, onCapture),
@@ -139,6 +140,15 @@ internal sealed partial class CallRun
             Console.Error.WriteLine($"{FunctionCalls.Warned}{warning}");
         }
     }
+
+    // A function that computes a number may sort its array in place. But an object of the program's own class that came
+    // from a future is probably meant to keep its state.
+    private ArgumentWatch? WatchArguments(Type result, JsonElement[] sources) =>
+        result == typeof(void) && _writer.Scratch is not null ? new((_, _) => true)
+        : !result.IsPrimitive && result != typeof(string) && result != typeof(void) ? null
+        : new((index, value) => index < sources.Length && sources[index].TryGetProperty("result", out _)
+            && value?.GetType() is { IsArray: false, IsValueType: false } type
+            && AssemblyLoadContext.GetLoadContext(type.Assembly) is CodeContext);
 
     private void WatchNamedFiles(JsonElement call)
     {
