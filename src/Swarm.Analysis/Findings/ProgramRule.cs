@@ -4,7 +4,7 @@ using Swarm.Sdk.Authoring;
 
 namespace Swarm.Analysis.Findings;
 
-/// <summary>Reports a campaign's program that is gone or has ended early, and the failures that it has handled.</summary>
+/// <summary>Reports a program that is gone or has ended early, and the failures that it has handled.</summary>
 internal static class ProgramRule
 {
     internal const string Absent = "program-absent";

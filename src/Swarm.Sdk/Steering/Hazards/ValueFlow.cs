@@ -24,7 +24,8 @@ internal sealed class ValueFlow(Assembly program)
     /// <summary>The code of a method. That of an async method or an iterator is in a class of its own.</summary>
     internal static IEnumerable<MethodBase> BodiesOf(MethodBase method) =>
         method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType
-            .GetMethod(nameof(IAsyncStateMachine.MoveNext), Closures.OwnMembers) is { } body ? [method, body] : [method];
+            .GetMethod(nameof(IAsyncStateMachine.MoveNext), Closures.OwnMembers) is { } body
+            ? [method, body] : [method];
 
     /// <summary>The hazards that reach a step.</summary>
     /// <param name="roots">Methods that the program runs itself. Those that they call are added.</param>
@@ -53,7 +54,7 @@ internal sealed class ValueFlow(Assembly program)
         }
     }
 
-    /// <summary>Adds edges. They are enumerated only if a hazard gets there, after all methods have been read.</summary>
+    /// <summary>Adds edges. They are enumerated only if a hazard gets there, once all methods are read.</summary>
     internal void Add(object from, params IEnumerable<object> to)
     {
         _edges.TryAdd(from, []);
