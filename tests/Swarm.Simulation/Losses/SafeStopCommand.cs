@@ -1,5 +1,3 @@
-using Swarm.Core.Messages;
-using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Scenarios;
@@ -22,7 +20,7 @@ public sealed class SafeStopCommand
     };
 
     private readonly Simulator _simulator;
-    private CampaignId _id;
+    private SimProgram _program = null!;
 
     private SafeStopCommand()
     {
@@ -42,8 +40,6 @@ public sealed class SafeStopCommand
     public static IEnumerable<string> Cases => s_cases.Keys;
 
     private SimWorld World => _simulator.World;
-
-    private CampaignQueries Campaign => World.Agents[0].Process!.Core.Queries.Find(_id)!;
 
     /// <summary>Runs one case.</summary>
     /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
@@ -67,81 +63,85 @@ public sealed class SafeStopCommand
     private void CleanUp()
     {
         Stop();
-        Add(Step("late"), Step("close") with { IsCleanUp = true });
-        Expect(("work", Canceled), ("measure", Running), ("late", Canceled), ("close", Completed), ("hook", Created));
+        _program.Add(Step("late"), Step("close") with { IsCleanUp = true });
+        _program.Expect(("work", Canceled), ("measure", Running), ("late", Canceled));
+        _program.Expect(("close", Completed), ("hook", Created));
 
-        Append(empty => empty with { State = ProgramState.Completed });
+        _program.Complete();
         _simulator.Rest(120_000_000);
-        Expect(("measure", Completed), ("hook", Completed));
-        Require(Campaign.State == Canceled, $"it ends {Campaign.State}");
+        _program.Expect(("measure", Completed), ("hook", Completed));
+        _program.Require(_program.Campaign.State == Canceled, $"it ends {_program.Campaign.State}");
     }
 
     private void SecondCancel()
     {
         Stop();
-        Cancel();
-        Require(Campaign.State == Canceled, "a second cancellation does not end it");
-        Expect(("measure", Canceled), ("hook", Canceled));
+        _program.Cancel();
+        _program.Require(_program.Campaign.State == Canceled, "a second cancellation does not end it");
+        _program.Expect(("measure", Canceled), ("hook", Canceled));
     }
 
     private void Overdue()
     {
         Stop();
-        Add(Step("close", seconds: 3600) with { IsCleanUp = true });
-        for (int minutes = 0; Campaign.State == Running; minutes++)
+        _program.Add(Step("close", seconds: 3600) with { IsCleanUp = true });
+        for (int minutes = 0; _program.Campaign.State == Running; minutes++)
         {
-            Require(minutes < 15, "its clean-up has no limit");
-            Expect(("close", Running));
-            Add();
+            _program.Require(minutes < 15, "its clean-up has no limit");
+            _program.Expect(("close", Running));
+            _program.Add();
             _simulator.Rest(50_000_000);
         }
 
-        Expect(("measure", Completed), ("close", Canceled), ("hook", Completed));
+        _program.Expect(("measure", Completed), ("close", Canceled), ("hook", Completed));
     }
 
     private void Absent()
     {
         Stop();
         _simulator.Rest(900_000_000);
-        Add(Step("close") with { IsCleanUp = true });
-        Expect(("close", Completed));
+        _program.Add(Step("close") with { IsCleanUp = true });
+        _program.Expect(("close", Completed));
     }
 
     private void Effects()
     {
         Measure("a", null, "left");
         Measure("b", "a", "left");
-        Require(IsReused("look") && !IsReused("open"), "a set-up is reused, or has invalidated a result");
+        _program.Require(_program.IsReused("look"), "a set-up has invalidated a result");
+        _program.Require(!_program.IsReused("open"), "a set-up is reused");
         Measure("c", "b", "right");
-        Require(!IsReused("look"), "a result counts although an awaited effect is another");
+        _program.Require(!_program.IsReused("look"), "a result counts although an awaited effect is another");
 
         void Measure(string id, string? resumes, string side)
         {
             Open(id, new() { ResumeFrom = resumes is null ? null : CampaignId.Parse(resumes) });
-            Add(Step("open") with { RunsEachTime = true });
-            Add(After("open", Step("move") with { Arguments = [side] }));
-            Add(After("move", Step("look")));
-            Append(empty => empty with { State = ProgramState.Completed });
+            _program.Add(Step("open") with { RunsEachTime = true });
+            _program.Add(After("open", Step("move") with { Arguments = [side] }));
+            _program.Add(After("move", Step("look")));
+            _program.Complete();
         }
     }
 
     private void Past()
     {
         Open("a", new());
-        Add(Step("measure") with { StartsOnce = true }, Step("other"), Step("close"), Step("unwanted", seconds: 60));
-        Append(empty => empty with { State = ProgramState.Failed, Canceled = ["unwanted"], CleanUps = ["close"] });
+        _program.Add(
+            Step("measure") with { StartsOnce = true }, Step("other"), Step("close"), Step("unwanted", seconds: 60));
+        _program.Append(
+            empty => empty with { State = ProgramState.Failed, Canceled = ["unwanted"], CleanUps = ["close"] });
 
-        Open("b", new() { ResumeFrom = _id, Continues = _id });
-        Add(
+        Open("b", new() { ResumeFrom = _program.Id, Continues = _program.Id });
+        _program.Add(
             Step("measure", code: "new") with { StartsOnce = true },
             Step("other") with { Arguments = ["edited"] },
             Step("close"),
             Step("unwanted", seconds: 60));
 
-        Require(IsReused("measure"), "a finished step does not stand");
-        Require(!IsReused("other"), "a step stands although it has other arguments");
-        Require(!IsReused("close"), "a clean-up is reused");
-        Expect(("unwanted", Canceled));
+        _program.Require(_program.IsReused("measure"), "a finished step does not stand");
+        _program.Require(!_program.IsReused("other"), "a step stands although it has other arguments");
+        _program.Require(!_program.IsReused("close"), "a clean-up is reused");
+        _program.Expect(("unwanted", Canceled));
     }
 
     private void Stop()
@@ -153,49 +153,9 @@ public sealed class SafeStopCommand
             Step("measure", seconds: 60) with { StartsOnce = true },
             Step("hook") with { Hook = new(HookEvent.End) },
         ];
-        Append(empty => empty with { Activities = steps, HasCleanUp = true });
-        Cancel();
+        _program.Append(empty => empty with { Activities = steps, HasCleanUp = true });
+        _program.Cancel();
     }
 
-    private void Cancel() => Send(new LogEntry.CampaignCanceled(_id, "") { IsSafe = true });
-
-    private void Open(string id, CampaignSettings settings)
-    {
-        _id = CampaignId.Parse(id);
-        CampaignGraph graph = CampaignGraph.Create(_id, "open", [Step("first")], [], settings with { IsOpen = true });
-        Send(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
-    }
-
-    private void Add(params ActivitySpec[] steps) => Append(empty => empty with { Activities = steps });
-
-    private void Append(Func<CampaignAppend, CampaignAppend> fill) =>
-        Send(SimSteering.Entry(fill(new(_id, Campaign.Header.Program.Appends + 1, Writer: 1))));
-
-    private void Send(LogEntry entry)
-    {
-        World.EventLog.Append(World.Agents[0], entry, _ => { });
-        _simulator.Rest(3_000_000);
-    }
-
-    private int IndexOf(string step) =>
-        Campaign.Graph.TryFind(step, out int index) ? index : throw World.Monitor.Violation($"'{step}' is refused");
-
-    private bool IsReused(string step) => Campaign.OriginOf(IndexOf(step)) is not null;
-
-    private void Expect(params (string Step, ActivityState State)[] expected)
-    {
-        foreach ((string step, ActivityState state) in expected)
-        {
-            ActivityState found = Campaign.Activity(IndexOf(step)).State;
-            Require(found == state, $"'{step}' is {found}, not {state}");
-        }
-    }
-
-    private void Require(bool holds, string otherwise)
-    {
-        if (!holds)
-        {
-            throw World.Monitor.Violation(otherwise);
-        }
-    }
+    private void Open(string id, CampaignSettings settings) => _program = new(_simulator, id, Step("first"), settings);
 }
