@@ -154,6 +154,9 @@ public sealed record ActivitySpec
     /// <summary>The time for which it waits once its dependencies have completed; null for none.</summary>
     internal Pause? Pause { get; init; }
 
+    /// <summary>The instrument that it needs for itself; null for none.</summary>
+    internal InstrumentUse? Instrument { get; init; }
+
     /// <summary>Whether it is never delegated to another site.</summary>
     public bool StaysAtSite { get; init; }
 
@@ -196,6 +199,9 @@ public sealed record ActivitySpec
 
     /// <summary>Whether its program has added it after a safe stop had reached that.</summary>
     internal bool IsCleanUp { get; init; }
+
+    /// <summary>Whether a safe stop lets it run. A program that waits for an instrument has nothing to undo.</summary>
+    internal bool OutlastsStop => IsCleanUp || (RunsEachTime && Instrument?.Hold != HoldChange.Take);
 
     /// <summary>If it runs its campaign's program, what that may add; else null.</summary>
     internal ProgramBounds? Steers { get; init; }

@@ -36,6 +36,11 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         CheckWait(activity.WaitLimit, "limit on waiting");
         CheckCheckpoint();
         CheckSingleStart();
+        if (activity.Instrument is { } use && !(InstrumentUse.IsName(use.Name) && Enum.IsDefined(use.Hold)))
+        {
+            Add($"'{Printable.Of(use.Name, 60)}' is no name of an instrument", $"use {InstrumentUse.NameRule}");
+        }
+
         if (RequestSizer.FindObstacle(activity) is var (what, remedy))
         {
             Add($"it is sized automatically, but {what}", remedy);

@@ -92,4 +92,7 @@ public enum WaitKind
 
     /// <summary>Room in a batch system, where a worker group keeps idle nodes. The subject is the group.</summary>
     IdleWorkers = 30,
+
+    /// <summary>An instrument that another activity or campaign has. The subject is its name.</summary>
+    Instrument = 31,
 }

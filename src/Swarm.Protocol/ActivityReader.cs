@@ -84,6 +84,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         Horizon = wire.Horizon,
         RunsEachTime = wire.RunsEachTime,
         IsCleanUp = wire.CleanUp,
+        Instrument = wire.Instrument.Length == 0 ? null : new(_strings.Get(wire.Instrument), (HoldChange)wire.Hold),
         Awaited = wire.Awaited.Count == 0
             ? Array.Empty<AwaitedStep>()
             : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],

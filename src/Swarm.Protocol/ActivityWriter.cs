@@ -62,6 +62,8 @@ internal static class ActivityWriter
             Horizon = activity.Horizon,
             RunsEachTime = activity.RunsEachTime,
             CleanUp = activity.IsCleanUp,
+            Instrument = activity.Instrument?.Name ?? "",
+            Hold = (int)(activity.Instrument?.Hold ?? HoldChange.None),
             Steers = ExpansionCodec.Write(activity.Steers),
             Unsigned = activity.IsUnsigned,
         };

@@ -405,6 +405,23 @@ public sealed partial class Activity
     }
 
     /// <summary>
+    /// Runs it at the agent that has an instrument, while no other step of any user uses that instrument and no other
+    /// campaign holds it (<see cref="Campaign.HoldAsync"/>). On a map it applies to each call.
+    /// </summary>
+    /// <param name="instrument">A name in an agent's setting <c>instruments</c>. A step can use one.</param>
+    public Activity Uses(string instrument)
+    {
+        ArgumentNullException.ThrowIfNull(instrument);
+        if (Unsent.Instrument is { } other && other.Name != instrument)
+        {
+            Unsent.Problems = [.. Unsent.Problems, ("it uses two instruments", "hold them with HoldAsync instead")];
+        }
+
+        Unsent.Instrument = new(instrument);
+        return this;
+    }
+
+    /// <summary>
     /// Marks the outputs as intermediate: they are not published, and are deleted once their readers have succeeded.
     /// </summary>
     /// <remarks>

@@ -69,6 +69,9 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.AtMostOnce"/>
     public Future<T> AtMostOnce() => Configure(activity => activity.AtMostOnce());
 
+    /// <inheritdoc cref="Activity.Uses"/>
+    public Future<T> Uses(string instrument) => Configure(activity => activity.Uses(instrument));
+
     /// <inheritdoc cref="Activity.ReleaseFromSite"/>
     public Future<T> ReleaseFromSite() => Configure(activity => activity.ReleaseFromSite());
 

@@ -30,6 +30,10 @@ public sealed partial class StepBuilder
     public Activity DelayUntil(DateTimeOffset time) =>
         AddPause(new(0, (time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond));
 
+    /// <summary>Adds the activity as one that takes or releases a hold.</summary>
+    internal Activity Change(InstrumentUse use) =>
+        Add(name => _campaign.Add(new ActivityDraft(name, "noop") { Instrument = use }));
+
     private Activity AddPause(Pause pause) =>
         Add(name => _campaign.Add(new ActivityDraft(name, "noop") { Pause = pause }));
 }

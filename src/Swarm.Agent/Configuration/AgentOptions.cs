@@ -79,6 +79,9 @@ public sealed record AgentOptions
     /// <summary>Tags that activities can require with <c>tag:WORD</c>. Default: none.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
+    /// <summary>Names of this host's instruments, each of which one campaign has at a time. Default: none.</summary>
+    public IReadOnlyList<string> Instruments { get; init; } = [];
+
     /// <summary>
     /// Other names for this agent in references and placements, such as <c>B</c> in <c>B://file</c>. Default: none.
     /// </summary>
@@ -191,7 +194,7 @@ public sealed record AgentOptions
 
     internal Capabilities Offer(IReadOnlyList<string> plugins) => new(
         plugins,
-        Tags,
+        [.. Tags, .. Instruments.Select(name => new InstrumentUse(name).Tag)],
         Aliases,
         new Resources((int)(Cores * 1000), MemoryMib << 20, Gpus),
         Math.Max(1, (int)(Speed * 1000)))

@@ -17,6 +17,8 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             ("cores", "more than 0, up to 100000", options.Cores is not (> 0 and <= 100_000)),
             ("memoryMib", "0 or more", options.MemoryMib is < 0 or > long.MaxValue >> 20),
             ("gpus", "0 or more", options.Gpus < 0),
+            ("instruments", $"a list of names of {InstrumentUse.NameRule}",
+                !options.Instruments.All(InstrumentUse.IsName)),
             ("speed", "more than 0, up to 1000", options.Speed is not (> 0 and <= 1000)),
             ("grace", "0 or more", options.Grace < TimeSpan.Zero),
             ("agreement.policy", "any policy but llm, which only 'swarm policy set' selects,",

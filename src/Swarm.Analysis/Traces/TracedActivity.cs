@@ -50,7 +50,8 @@ public sealed class TracedActivity
     public bool AwaitsApproval => Code == ErrorCode.AwaitsApproval;
 
     /// <summary>Whether it waits between two attempts for an agent, a server or disk space, or pauses.</summary>
-    public bool AwaitsOutage => (State == ActivityState.Created && Facts.Wait?.Kind == WaitKind.Time)
+    public bool AwaitsOutage =>
+        (State == ActivityState.Created && Facts.Wait?.Kind is WaitKind.Time or WaitKind.Instrument)
         || (Latest is { State: ActivityState.Created } last && Wait.Holds(State, last.Facts.Wait));
 
     /// <summary>When a program or a block has added it; 0 if it was submitted with its campaign.</summary>

@@ -100,7 +100,7 @@ internal static class CampaignReports
     internal static bool AwaitsOutage(ActivitySummary activity) =>
         activity is { State: ActivityState.Created, Code: not (ErrorCode.None or ErrorCode.AwaitsApproval) }
         || activity is { State: ActivityState.Created or ActivityState.Queued, Facts.Wait.IsOutage: true }
-        || activity is { State: ActivityState.Created, Facts.Wait.Kind: WaitKind.Time };
+        || activity is { State: ActivityState.Created, Facts.Wait.Kind: WaitKind.Time or WaitKind.Instrument };
 
     internal static Cell StateOf(ActivitySummary activity) =>
         activity.State == ActivityState.Running && activity.Facts.Wait is { IsOutage: true }

@@ -9,13 +9,13 @@ namespace Swarm.Core.Messages;
 public readonly record struct ProgramProgress(
     ProgramState State, int Appends, long Writer, long HeardMicros, bool IsInSwarm)
 {
-    // A program appends at least every 20 s.
-    private const long MaxSilenceMicros = 60_000_000;
+    /// <summary>After this, a program counts as absent. It appends at least every 20 s.</summary>
+    internal const long MaxSilenceMicros = 60_000_000;
 
     /// <summary>Whether the campaign takes appends.</summary>
     public bool IsOpen => State is ProgramState.Running or ProgramState.Absent;
 
-    /// <summary>Its state for people, at a time of the broker. No decision depends on it.</summary>
+    /// <summary>Its state at a time of the broker.</summary>
     public ProgramState StateAt(long brokerMicros) => !IsOpen || IsInSwarm ? State
         : brokerMicros - HeardMicros > MaxSilenceMicros ? ProgramState.Absent : State;
 }

@@ -223,6 +223,9 @@ public static class ProtocolVersion
     /// </summary>
     public const int SafeStops = 25;
 
+    /// <summary>One campaign has an instrument at a time, and an agent keeps the cores of a loop.</summary>
+    public const int Instruments = 25;
+
     /// <summary>Workers also run Snakemake, CWL, Dask and Parsl.</summary>
     public const int WorkerEngines = 25;
 

@@ -63,6 +63,9 @@ public sealed partial class CoreQueries
     /// <summary>The work that makes no progress.</summary>
     public StallQueries Stalls => new(_state, this);
 
+    /// <summary>Who has the instruments.</summary>
+    public InstrumentQueries Instruments => new(_state.Ledger);
+
     /// <summary>The retention and the pins.</summary>
     public RetentionQueries Retention => new(_state);
 

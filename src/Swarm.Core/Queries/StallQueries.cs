@@ -43,7 +43,8 @@ public sealed class StallQueries
         }
 
         long micros = _core.EstimateBrokerMicros(now);
-        Stall[] stalls = Find(campaign, micros, draining);
+        IEnumerable<Stall> queued = _core.Instruments.WaitsOf(campaign).Where(one => one.Remedy == "");
+        Stall[] stalls = [.. Find(campaign, micros, draining), .. queued];
         if (stalls.Length == 0 && FindBatchLimit(campaign, micros) is { } limit)
         {
             return [limit];
@@ -145,6 +146,7 @@ public sealed class StallQueries
         return
         [
             .. OfProgram(campaign, micros),
+            .. _core.Instruments.WaitsOf(campaign).Where(one => one.Remedy != ""),
             .. found.Take(MaxPerCampaign).Select(one => Sum(campaign, one.Value, one.Key.Cause, micros, draining)),
         ];
     }

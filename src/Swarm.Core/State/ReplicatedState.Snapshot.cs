@@ -77,6 +77,11 @@ internal sealed partial class ReplicatedState
             Copies.Load(from);
         }
 
+        if (!from.IsAtEnd)
+        {
+            from.Tagged((1, () => Ledger.Instruments.Load(from)));
+        }
+
         from.End();
     }
 
@@ -138,7 +143,14 @@ internal sealed partial class ReplicatedState
             Ledger.Archive.Pins.Save(to);
         }
 
-        Copies.Save(to);
+        Copies.Save(to, isLast: Ledger.Instruments.All.Count == 0);
+
+        // Under protocol 24 the state ends here.
+        if (Ledger.Instruments.All.Count > 0)
+        {
+            to.AddTagged((1, true, () => Ledger.Instruments.Save(to)));
+        }
+
         return new StateImage(
             AppliedSequence,
             to.Written,

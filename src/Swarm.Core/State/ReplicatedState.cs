@@ -273,7 +273,14 @@ internal sealed partial class ReplicatedState
         Ledger.AssignChecks(result);
         if (Views.Protocol >= ProtocolVersion.CampaignEnds)
         {
-            EndCampaigns(settled, result);
+            // The end of a campaign frees its instruments, and the next activity in their queue may fail at once.
+            do
+            {
+                EndCampaigns(settled, result);
+                settled = result.Changes.Count;
+                Ledger.Instruments.Settle(BrokerMicros, result);
+            }
+            while (settled < result.Changes.Count);
         }
 
         Ledger.AbandonTaken(result);

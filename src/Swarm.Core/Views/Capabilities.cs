@@ -59,6 +59,9 @@ public sealed record Capabilities(
     internal bool Submits(ActivitySpec activity) =>
         ClusterPlugins.Count > 0 && ClusterPlugins.Contains(activity.Plugin, StringComparer.Ordinal);
 
+    internal bool Has(InstrumentUse instrument) =>
+        MatchesEveryPlacement || Tags.Contains(instrument.Tag, StringComparer.Ordinal);
+
     /// <summary>What an open attempt of an activity keeps from the agent's other work.</summary>
     internal Resources HeldBy(ActivitySpec activity) => Submits(activity) ? s_nothing : activity.HeldResources;
 
@@ -83,6 +86,11 @@ public sealed record Capabilities(
 
     private string? FindObstacle(AgentId self, CampaignOwner? owner, ActivitySpec activity)
     {
+        if (activity.Instrument is { } use && !Has(use))
+        {
+            return $"it has no instrument '{use.Name}' in its setting 'instruments'";
+        }
+
         if (!MatchesPlacement(self, activity.Placement))
         {
             return $"the activity is placed on '{activity.Placement}'";

@@ -106,6 +106,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool RunsEachTime { get; set; }
 
+    internal InstrumentUse? Instrument { get; set; }
+
     internal Pause? Pause { get; init; }
 
     /// <summary>Whether <see cref="Campaign.Webhook"/> added it.</summary>

@@ -67,9 +67,15 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             NeedsApproval = _draft.NeedsApproval,
             StartsOnce = _draft.StartsOnce,
             RunsEachTime = _draft.RunsEachTime,
+            Instrument = _draft.Instrument,
             Pause = _draft.Pause,
             Step = _draft.Step,
         };
+
+        if (written.Instrument is { } use && written.Placement == Placement.Anywhere && InstrumentUse.IsName(use.Name))
+        {
+            written = written with { Placement = Placement.Parse($"tag:{use.Tag}") };
+        }
 
         written = _draft.Automatic == AutomaticLimits.None ? written : written with { Automatic = Automatic(written) };
 

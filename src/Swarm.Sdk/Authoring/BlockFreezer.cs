@@ -99,7 +99,7 @@ internal static class BlockFreezer
     {
         if (join.Inputs.Count + join.Outputs.Count + join.OutputPatterns.Count + join.Environment.Count + join.Retries
             + join.Options.Count + join.Limits.Count + join.FailurePatterns.Count > 0
-            || join.Plugin != Expansion.Plugin || join.Resources != Resources.OneCore
+            || join.Plugin != Expansion.Plugin || join.Resources != Resources.OneCore || join.Instrument is not null
             || (join.TimeLimit ?? join.Lease ?? join.WaitLimit) is not null)
         {
             problems.Add(new CampaignProblem(

@@ -176,7 +176,7 @@ internal sealed class AppendSender
         ActivitySpec[] steps = Drain(_steps);
         if (_refusal is not null || _closing?.State == ProgramState.Failed)
         {
-            ILookup<bool, ActivitySpec> isSpared = steps.ToLookup(step => step.IsCleanUp || step.RunsEachTime);
+            ILookup<bool, ActivitySpec> isSpared = steps.ToLookup(step => step.OutlastsStop);
             steps = [.. isSpared[true]];
             if (_refusal is not null)
             {

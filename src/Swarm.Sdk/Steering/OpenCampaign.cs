@@ -41,7 +41,7 @@ internal sealed class OpenCampaign
         _sender = opening.IsOpen ? new(client, opening.Last, _replay, time, Warn) : null;
         _deliveries = new(campaign.Scheduler, _replay, Stop);
         Ends = new(_deliveries, () => _draft.Graph!, new(opening.Known, () => _draft.Graph!));
-        Ends.Spare(_draft.Graph!.Activities.Where(step => step.RunsEachTime).Select(step => step.Name));
+        Ends.Spare(_draft.Graph!.Activities.Where(step => step.OutlastsStop).Select(step => step.Name));
         _sender?.Dropped += Ends.Refuse;
         Seen = new(client, _replay, files => _sender?.StoreAsync(files) ?? Task.CompletedTask);
         _sending = StopOnFailureAsync(_sender?.RunAsync(default) ?? Task.CompletedTask);
@@ -180,7 +180,7 @@ internal sealed class OpenCampaign
                 IsCleanUp = _deliveries.HasSeenStop && !step.StartsOnce,
             }),
         ];
-        Ends.Spare(latest.Where(step => step.IsCleanUp || step.RunsEachTime).Select(step => step.Name));
+        Ends.Spare(latest.Where(step => step.OutlastsStop).Select(step => step.Name));
         if (_rehearsal?.Check(latest, Ends) == true)
         {
             EndRehearsal(exits: true);

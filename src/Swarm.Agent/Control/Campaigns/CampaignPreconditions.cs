@@ -24,6 +24,12 @@ internal static class CampaignPreconditions
             throw NeedsUpgrade(reading, "keeping results at the site");
         }
 
+        if (reading.Protocol < ProtocolVersion.Instruments
+            && graph.Latest.Any(activity => activity.WithBodies().Any(one => one.Instrument is not null)))
+        {
+            throw NeedsUpgrade(reading, "an instrument");
+        }
+
         if (reading.Protocol < ProtocolVersion.SeenResults
             && (graph.Settings.Continues is not null || graph.Latest.Any(activity => activity
                 is not { Horizon: 0, Awaited.Count: 0, RunsEachTime: false, IsCleanUp: false })))

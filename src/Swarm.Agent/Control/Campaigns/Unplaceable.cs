@@ -31,7 +31,7 @@ internal static class Unplaceable
                 (spec.Plugin, spec.IsGenerated, spec.StaysAtSite), spec.Placement, spec.Resources,
                 spec.TimeLimit, spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
                 string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>())
-                    + SchemesOf(spec));
+                    + SchemesOf(spec) + spec.Instrument?.Tag);
 
             // Whether it may leave the site or go to a worker also depends on what else it reads and uses.
             if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0 || hasWorkers) && problems.Count < MaxProblems
@@ -103,6 +103,11 @@ internal static class Unplaceable
     private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
+        if (spec.Instrument is { } use && !members.Any(one => one.Capabilities.Has(use)))
+        {
+            return Hint(use.Name, [.. members.SelectMany(one => InstrumentUse.NamesIn(one.Capabilities.Tags))]);
+        }
+
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
         return placed.Length == 0 && spec.Placement.Group is not null
                 ? "; no agent has that worker group: 'swarm status' lists them, and 'swarm worker add' adds one"

@@ -124,6 +124,14 @@ internal static class StateChecks
             Printable.Of(first.Remedy, MaxLength))
         select new V1.HealthFinding(finding) { CampaignId = first.First.Campaign.Text };
 
+    /// <summary>A note for each instrument that a campaign has.</summary>
+    internal static V1.HealthFinding[] Of(InstrumentQueries instruments) =>
+    [
+        .. from one in instruments.Taken
+           let remedy = $"to take it back, run 'swarm campaign cancel {one.Holder}'"
+           select Problem(Instrument, one.Name, one.Text, remedy).AsNote(),
+    ];
+
     private static DateTimeOffset TimeOf(long micros) =>
         DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(micros / 1_000_000, 0, uint.MaxValue));
 }

@@ -94,6 +94,8 @@ internal sealed class SwarmHealth(
             (core, now) => core.Queries.Stalls.All(now, own.IsDraining ? [.. draining, identity.Self] : draining)
                 .ToArray(),
             cancellationToken);
+        V1.HealthFinding[] instruments = await reader.QueryAsync(
+            (core, _) => StateChecks.Of(core.Queries.Instruments), cancellationToken);
         string self = identity.Self.Text;
         V1.NetworkPaths network = PathReports.Merge(own.Network, others.Network);
         V1.HealthFinding?[] findings =
@@ -124,6 +126,7 @@ internal sealed class SwarmHealth(
 
             // Without the log all work waits, and the remedies for that need the log.
             .. StateChecks.OfStalls(log.IsAvailable ? stalls : []),
+            .. instruments,
             .. own.Findings,
             .. others.Findings,
         ];

@@ -484,6 +484,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             await (_runs.GetValueOrDefault((resumed, last))?.Settled.Task.WaitAsync(state.Token) ?? Task.CompletedTask);
         }
 
+        if (order.Spec.Instrument is not null)
+        {
+            // The log has passed the instrument on, but a canceled program may still use it during its grace period.
+            await Task.WhenAll(Unfinished.Where(other => other.IsCanceled && other != state)
+                .Select(other => other.Settled.Task)).WaitAsync(state.Token);
+        }
+
         state.Token.ThrowIfCancellationRequested();
         DetachedJobs.Job? job = order.Reuse is null ? _detached.Take(order.Activity) : null;
         state.Scope.Handover.Inherited = record?.End is null ? job : null;

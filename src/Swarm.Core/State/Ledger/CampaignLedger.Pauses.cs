@@ -8,9 +8,10 @@ internal sealed partial class CampaignLedger
     // The activities that pause now.
     private readonly SortedSet<(long EndMicros, ActivityId Activity)> _pauses = [];
 
-    /// <summary>When a pause, a wait for an outage or a stop is next due, in broker time.</summary>
+    /// <summary>When a pause, a wait for an outage, a stop or a hold is next due, in broker time.</summary>
     internal long NextWakeMicros => Math.Min(
-        Math.Min(Outages.NextMicros, NextStopMicros), _pauses.Count == 0 ? long.MaxValue : _pauses.Min.EndMicros);
+        Math.Min(Math.Min(Outages.NextMicros, NextStopMicros), Instruments.NextMicros),
+        _pauses.Count == 0 ? long.MaxValue : _pauses.Min.EndMicros);
 
     /// <summary>Begins or continues the pause of an activity whose parents have completed.</summary>
     private bool IsHeldByPause(CampaignRecord campaign, int index, ApplyResult applied)

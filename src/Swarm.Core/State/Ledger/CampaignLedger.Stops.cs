@@ -13,7 +13,7 @@ internal sealed partial class CampaignLedger
     private bool OutlastsProgram(CampaignRecord campaign, int index) =>
         campaign.Graph.Activities[index] is var step && (step.Hook is not null || index == campaign.Graph.Program
             || (_protocol >= ProtocolVersion.SafeStops
-                && (step.RunsEachTime || step.IsCleanUp || IsMeasuring(campaign, index))));
+                && (step.OutlastsStop || IsMeasuring(campaign, index))));
 
     private static bool IsMeasuring(CampaignRecord campaign, int index) =>
         campaign.Starts.IsUsed(index) && !campaign.Activities[index].State.IsFinal();
@@ -85,7 +85,19 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    private bool IsProgramAway(CampaignRecord campaign) => campaign.Graph.Program is >= 0 and int hosted
+    /// <summary>Ends an open campaign's program that is away, so that it can add nothing any more.</summary>
+    internal void StopWithoutProgram(CampaignRecord campaign, string why, ApplyResult applied)
+    {
+        if (!TryStop(campaign, ProgramState.Canceled, why, applied))
+        {
+            campaign.Program!.Stop = campaign.Program.Stop! with { Reason = why };
+        }
+
+        EndStop(campaign, applied);
+    }
+
+    /// <summary>Whether an open campaign's program is not running.</summary>
+    internal bool IsProgramAway(CampaignRecord campaign) => campaign.Graph.Program is >= 0 and int hosted
         ? !campaign.Activities[hosted].State.IsOpen() : campaign.Header.Program.StateAt(_micros) == ProgramState.Absent;
 
     private void EndStop(CampaignRecord campaign, ApplyResult applied)

@@ -54,6 +54,7 @@ internal sealed partial class CampaignLedger
         Ready = new ReadySet(policy);
         Reuse = new ReuseTransitions(this, _finder, limits);
         _losses = new PoisonTaskTracker(limits, this);
+        Instruments = new InstrumentTable(this);
     }
 
     /// <summary>The activities that are ready to run.</summary>
@@ -69,6 +70,9 @@ internal sealed partial class CampaignLedger
 
     /// <summary>The transitions for reuse checks.</summary>
     internal ReuseTransitions Reuse { get; }
+
+    /// <summary>Who has the instruments, and who waits for them.</summary>
+    internal InstrumentTable Instruments { get; }
 
     /// <summary>Finds earlier results.</summary>
     internal ReuseFinder Finder => _finder;
@@ -912,6 +916,7 @@ internal sealed partial class CampaignLedger
         }
 
         ResetPause(campaign, child);
+        Instruments.Dequeue(campaign, child);
         record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
         bool mayHaveRun = _protocol >= ProtocolVersion.UnreplacedResults && record.Attempt != Attempt.First;
         if (record.State != ActivityState.Created || mayHaveRun || ApprovalTransitions.IsGiven(this, campaign, child))
@@ -1086,7 +1091,8 @@ internal sealed partial class CampaignLedger
             || Reuse.Intercept(campaign, index, applied)
             || IsStartRefused(campaign, index, applied)
             || IsHeldByPause(campaign, index, applied)
-            || ApprovalTransitions.Intercept(campaign, index, applied))
+            || ApprovalTransitions.Intercept(campaign, index, applied)
+            || Instruments.Intercept(campaign, index))
         {
             return;
         }
@@ -1158,6 +1164,7 @@ internal sealed partial class CampaignLedger
     {
         campaign.Reuse.SetCheck(index, null);
         StopPause(campaign, index);
+        Instruments.Dequeue(campaign, index);
         campaign.Set(index, state);
         RecordChange(campaign, index, state, applied, reason);
         if (campaign.Reuse.Outdated.Remove(index))

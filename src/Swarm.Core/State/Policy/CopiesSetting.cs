@@ -30,10 +30,10 @@ internal sealed class CopiesSetting
         return null;
     }
 
-    /// <summary>Writes the last part of a snapshot, which is absent until the setting has been changed.</summary>
-    internal void Save(SnapshotWriter to)
+    /// <summary>Writes its part of a snapshot, which is left out if it is the last and unchanged.</summary>
+    internal void Save(SnapshotWriter to, bool isLast)
     {
-        if (Count != 1 || _lastRequestMicros != 0)
+        if (!isLast || Count != 1 || _lastRequestMicros != 0)
         {
             to.Add(Count).Add(_lastRequestMicros);
         }

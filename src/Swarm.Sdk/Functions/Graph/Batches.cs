@@ -16,7 +16,7 @@ internal static class Batches
         map is not { TimeLimit: null, ExpectedTime: null, Retries: 0, Checkpoint: null, StandardOutput: null }
         || map is not { Outputs: [], OptionalOutputs: [], OutputPatterns: [], StandardError: null, Limits: [] }
         || map.Needs != new NeedsDraft(1, null, 0) || map.Call!.WritesFiles || map.Call.FailsSingly
-        || map.StartsOnce || map.Automatic != AutomaticLimits.None;
+        || map.StartsOnce || map.Instrument is not null || map.Automatic != AutomaticLimits.None;
 
     /// <summary>The items of each activity if a number of them is divided among at most some activities.</summary>
     internal static int SizeOf(int items, int maxActivities) =>

@@ -17,13 +17,15 @@ internal static class ProgramCalls
     internal static bool IsRace(MethodBase call) =>
         (call.DeclaringType == typeof(Task) && call.Name == nameof(Task.WhenAny)) || IsTimedWait(call);
 
-    internal static bool IsTimedWait(MethodBase call) => IsTask(call.DeclaringType) && call.Name is "WaitAsync" or "Wait"
+    internal static bool IsTimedWait(MethodBase call) =>
+        IsTask(call.DeclaringType) && call.Name is "WaitAsync" or "Wait"
         && call.GetParameters() is [var limit, ..] && limit.ParameterType != typeof(CancellationToken);
 
     /// <summary>Whether it waits for a step, which sends all steps.</summary>
     internal static bool IsWait(MethodBase call) => call.Module == typeof(Campaign).Module
-        && (call.Name == "GetAwaiter" || (call.Name.EndsWith("Async", StringComparison.Ordinal)
-            && (IsStep(call.DeclaringType) || call.DeclaringType == typeof(Output))));
+        && (call.Name is "GetAwaiter" or nameof(Campaign.HoldAsync)
+            || (call.Name.EndsWith("Async", StringComparison.Ordinal)
+                && (IsStep(call.DeclaringType) || call.DeclaringType == typeof(Output))));
 
     /// <summary>Whether it takes the result of any task.</summary>
     internal static bool IsAwait(MethodBase call) =>

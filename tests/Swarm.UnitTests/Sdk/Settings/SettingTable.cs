@@ -78,6 +78,7 @@ internal static class SettingTable
         new("+RR++++++R++", "AsHook/2", (it, _) => it.AsHook(HookEvent.Failure),
             spec => spec.Hook?.On == HookEvent.Failure),
 
+        new("+R+++++++R++", "Uses/1", (it, _) => it.Uses("z"), spec => spec.Instrument is { Name: "z" }),
         new("+R++R++++R++", "AtMostOnce/0", (it, _) => it.AtMostOnce(), spec => spec.StartsOnce),
         new("+R+++++++h++", "Retry/1", (it, _) => it.Retry(2), spec => spec.Retries == 2),
         new("+R+++++++h++", "Retry/1 of a map", (it, _) => it.By("map").ForEach(2).Retry(2), spec => spec.Retries == 2),

@@ -31,7 +31,7 @@ internal sealed class SettingTrial
 
     private static readonly Capabilities s_offer = new(
         ["shell", "python", "function", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"],
-        ["gpu"], [],
+        ["gpu", new InstrumentUse("z").Tag], [],
         new Resources(4000, 1L << 32, 1), 1000);
 
     private readonly LogBuilder _log = new();
