@@ -59,6 +59,8 @@ internal sealed partial class LocalRunQueue(
 
     internal WorkerTable Workers => workers;
 
+    internal KeptCores Kept { get; } = new(state);
+
     /// <summary>The number of started runs.</summary>
     internal int Running => _runs.Count - Queued;
 
@@ -196,6 +198,8 @@ internal sealed partial class LocalRunQueue(
         {
             return;
         }
+
+        Kept.OnAssigned(run.Order);
 
         // A reuse check needs no resources, so it waits for no other run.
         _queue.Insert(run.Order.Reuse is null ? _queue.Count : 0, run);
@@ -417,6 +421,7 @@ internal sealed partial class LocalRunQueue(
             return;
         }
 
+        Kept.OnEnded(run.Order, now);
         if (run.Order.Spec.Limits.Count > 0 || MayMakeWorkReady(run.Order))
         {
             _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;

@@ -52,6 +52,9 @@ internal sealed class BidBuilder(
     private readonly BiddableWork _biddable = new(settings, state, costs);
     private readonly List<BidItem> _items = [];
     private readonly HashSet<WorkKind> _onTrial = [];
+
+    // The campaigns for which all of the budget is kept; null if any may use it.
+    private CampaignId[]? _onlyFor;
     private long _number;
     private Instant _searchesFrom;
     private Instant? _freeSince;
@@ -98,6 +101,10 @@ internal sealed class BidBuilder(
         LaneSchedule lanes = HasWorkers ? new(Own(self.Agent).Total.MilliCores) : runs.LanesAt(now);
         (bool isLong, int brief) = runs.DependsOnLength ? NextWork(self.Agent) : default;
         int budget = runs.BudgetMilliCores(isLong, briefShare: brief / (2 * state.View.Members.Count));
+        KeptCores.Plan kept = runs.Kept.PlanFor(self.Agent, now);
+        kept = kept != default && NextWork(self.Agent).IsLong ? kept : default;
+        budget -= kept.Idle;
+        _onlyFor = budget <= kept.Owed && !HasWorkers ? kept.Loops : null;
         budget = HasWorkers ? Math.Max(0, budget) + runs.Workers.FreeMilliCores : budget;
         _freeSince = budget > 0 ? _freeSince ?? now : null;
         _idleSince = _freeSince is null ? null : _idleSince ?? now;
@@ -494,7 +501,8 @@ internal sealed class BidBuilder(
     private bool CanBegin(CampaignRecord campaign, int index, MemberKey self)
     {
         ActivitySpec spec = campaign.Spec(index);
-        return (HasWorkers || (runs.Workers.SuitsAgent(spec) && runs.Free.CoversMemoryAndGpus(spec.Resources)))
+        return _onlyFor?.Contains(campaign.Graph.Id) != false
+            && (HasWorkers || (runs.Workers.SuitsAgent(spec) && runs.Free.CoversMemoryAndGpus(spec.Resources)))
             && Own(self.Agent).CanRun(self.Agent, campaign.Owner, spec)
             && !Own(self.Agent).Submits(spec)
             && (!IsBehindReservation(campaign, index) || MayOvertake(campaign, index)
