@@ -38,6 +38,7 @@ using Swarm.Simulation.Sites;
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
 //   starts                                                                     at most once, and pauses
+//   instruments                                                                holds, and the cores of a loop
 //   safe-stops                                                                 a stopped program, and its past
 //   stops                                                                      a limit on failures
 //   programs                                                                   a program in the swarm, and its host
@@ -68,6 +69,7 @@ try
         ["starts"] => StartCommand.RunAll(Console.WriteLine),
         ["stops"] => StopCommand.Run(Console.WriteLine),
         ["programs"] => ProgramCommand.RunAll(Console.WriteLine),
+        ["instruments"] => InstrumentCommand.RunAll(Console.WriteLine),
         ["safe-stops"] => SafeStopCommand.RunAll(Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),

@@ -14,6 +14,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private readonly OverlayChecker _overlay = new();
     private readonly WorkerChecker _workers = new();
     private readonly PauseChecker _pauses = new();
+    private readonly InstrumentChecker _instruments = new();
     private readonly UsageChecker _usage = new();
     private readonly List<AgentEvent> _seen = [];
     private LogChecker _log = null!;
@@ -144,6 +145,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
             ThrowIfViolated(_pauses.Check(events, process.Core.Queries));
+            ThrowIfViolated(_instruments.Check(events, process.Core.Queries));
             ThrowIfViolated(Steering?.Check(stored, events, process.Core.Queries));
             _world.Runs.Steering?.OnEntry(stored, events, process.Core.Queries);
             ThrowIfViolated(

@@ -207,7 +207,8 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 && _graphs[activity.Campaign].Activities[activity.Index]
                     is { GeneratedBy: not null } or { NeedsApproval: true } or { Append: > 0 }
                 => null,
-            ActivityState.Created when change.Facts.Wait?.Kind == WaitKind.Time && !lifecycle.State.IsOpen() => null,
+            ActivityState.Created when change.Facts.Wait?.Kind is WaitKind.Time or WaitKind.Instrument
+                && !lifecycle.State.IsOpen() => null,
             ActivityState.Failed when change.Code == ErrorCode.AlreadyStarted
                 && _graphs[activity.Campaign].Activities[activity.Index].StartsOnce
                 && (lifecycle.State == ActivityState.Created

@@ -28,6 +28,8 @@ public sealed class AppendTests
 
     public static TheoryData<string> Stops => [.. SafeStopCommand.Cases];
 
+    public static TheoryData<string> Holds => [.. InstrumentCommand.Cases];
+
     private CampaignRecord Campaign => _log.Builder.State.Ledger.Find(s_id)!;
 
     private CampaignAppend Next => new(s_id, Campaign.Program!.Appends + 1, Writer: 7);
@@ -56,6 +58,11 @@ public sealed class AppendTests
     [MemberData(nameof(Stops))]
     public void A_simulated_program_stops_safely_and_its_past_stands(string name) =>
         Assert.Null(Record.Exception(() => SafeStopCommand.Run(name)));
+
+    [Theory]
+    [MemberData(nameof(Holds))]
+    public void Simulated_campaigns_share_an_instrument_and_its_agent(string name) =>
+        Assert.Null(Record.Exception(() => InstrumentCommand.Run(name)));
 
     [Fact]
     public void A_snapshot_has_a_stop_and_what_stands()
