@@ -103,9 +103,10 @@ internal static class Unplaceable
     private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
-        if (spec.Instrument is { } use && !members.Any(one => one.Capabilities.Has(use)))
+        string[] instruments = [.. members.SelectMany(one => InstrumentUse.NamesIn(one.Capabilities.Tags))];
+        if (spec.Instrument is { } use && !instruments.Contains(use.Name))
         {
-            return Hint(use.Name, [.. members.SelectMany(one => InstrumentUse.NamesIn(one.Capabilities.Tags))]);
+            return Hint(use.Name, instruments);
         }
 
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
