@@ -125,6 +125,7 @@ public sealed class InstrumentCommand
     private void DeadHolder()
     {
         SimProgram dead = Open("dead", Hold());
+        dead.Add(Use("expose", seconds: 3600));
         _simulator.Rest(900_000_000);
         dead.Require(dead.Campaign.State == Running, "a holder is stopped although nobody waits");
 
@@ -137,7 +138,7 @@ public sealed class InstrumentCommand
         _simulator.Rest(200_000_000);
         next.Expect(("hold-tem", Completed));
         dead.Add(Step("late"));
-        dead.Require(dead.Campaign is { State: Canceled, Graph.Activities.Count: 1 }, "a dead holder is not fenced");
+        dead.Require(dead.Campaign is { State: Canceled, Graph.Activities.Count: 2 }, "a dead holder is not fenced");
     }
 
     private void Deadlock()

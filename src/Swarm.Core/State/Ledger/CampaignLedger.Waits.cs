@@ -20,6 +20,7 @@ internal sealed partial class CampaignLedger
     {
         EndPauses(applied);
         EndOverdueStops(applied);
+        Instruments.FenceAbsentHolders(_micros, applied);
         while (Outages.ExpiredAt(_micros) is { } expired)
         {
             Wake(expired, applied);

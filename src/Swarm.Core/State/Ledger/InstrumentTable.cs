@@ -56,6 +56,23 @@ internal sealed class InstrumentTable(CampaignLedger ledger)
         }
     }
 
+    /// <summary>Stops the holders whose programs have been away for too long. This may close attempts.</summary>
+    internal void FenceAbsentHolders(long brokerMicros, ApplyResult applied)
+    {
+        foreach ((string name, Instrument instrument) in _all.Count == 0 ? [] : _all.ToArray())
+        {
+            WatchHolder(instrument, brokerMicros);
+            if (instrument.FenceMicros > 0 && instrument.FenceMicros <= brokerMicros)
+            {
+                ledger.StopWithoutProgram(
+                    FindWantedHolder(instrument)!,
+                    $"others have waited for its instrument '{name}' for ten minutes while its program was not "
+                    + "running, so its clean-up has not run",
+                    applied);
+            }
+        }
+    }
+
     /// <summary>Passes on the instruments that the changes of an entry have freed.</summary>
     internal void Settle(long brokerMicros, ApplyResult applied)
     {
@@ -73,7 +90,7 @@ internal sealed class InstrumentTable(CampaignLedger ledger)
                 Free(instrument);
             }
 
-            FenceAbsentHolder(name, instrument, brokerMicros, applied);
+            WatchHolder(instrument, brokerMicros);
             if (instrument is { Holder: null, Queue.Count: 0 })
             {
                 _all.Remove(name);
@@ -167,7 +184,7 @@ internal sealed class InstrumentTable(CampaignLedger ledger)
     }
 
     // The time counts from when the log has seen both conditions, so an outage of the swarm fences nobody.
-    private void FenceAbsentHolder(string name, Instrument instrument, long brokerMicros, ApplyResult applied)
+    private void WatchHolder(Instrument instrument, long brokerMicros)
     {
         if (FindWantedHolder(instrument) is not { } holder || !ledger.IsProgramAway(holder))
         {
@@ -176,15 +193,6 @@ internal sealed class InstrumentTable(CampaignLedger ledger)
         else if (instrument.FenceMicros == 0)
         {
             instrument.FenceMicros = brokerMicros + AwayMicros;
-        }
-        else if (instrument.FenceMicros <= brokerMicros)
-        {
-            instrument.FenceMicros = 0;
-            ledger.StopWithoutProgram(
-                holder,
-                $"others have waited for its instrument '{name}' for ten minutes while its program was not running, so "
-                + "its clean-up has not run",
-                applied);
         }
     }
 
