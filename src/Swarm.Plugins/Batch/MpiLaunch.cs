@@ -19,7 +19,8 @@ internal static partial class MpiLaunch
         + "or the library's own mpirun; for independent tasks set the option mpi=no";
 
     /// <summary>The command that makes any Open MPI abort, by requesting a component that does not exist.</summary>
-    internal const string StopOpenMpi = $"export OMPI_MCA_pml={Mark}";
+    /// <remarks>A singleton would print the reason through a daemon, which the abort may kill first.</remarks>
+    internal const string StopOpenMpi = $"export OMPI_MCA_pml={Mark} OMPI_MCA_ess_singleton_isolated=1";
 
     /// <summary>The command that makes MPICH abort, unless it has <c>PMI_FD</c> or PMIx.</summary>
     internal const string StopMpich = $"export PMI_PORT={Mark}";
