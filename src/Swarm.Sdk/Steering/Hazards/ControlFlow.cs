@@ -10,7 +10,7 @@ internal sealed class ControlFlow
 {
     private readonly Dictionary<int, int[]> _next = [];
     private readonly HashSet<int> _exits = [];
-    private readonly HashSet<int> _targets = [];
+    private readonly HashSet<int> _blockStarts = [];
 
     internal ControlFlow(MethodBase method)
     {
@@ -24,7 +24,7 @@ internal sealed class ControlFlow
             bool goesOn = code.FlowControl is not (FlowControl.Branch or FlowControl.Return or FlowControl.Throw);
             Instructions.Add(new(offset, code, operand, jumps, goesOn));
             _next[offset] = suspends ? [] : goesOn ? [next, .. jumps] : jumps;
-            _targets.UnionWith(jumps);
+            _blockStarts.UnionWith(jumps is [] ? [] : _next[offset]);
             _exits.UnionWith(code == OpCodes.Ret || code.FlowControl == FlowControl.Throw ? [offset] : []);
             offset = next;
         }
@@ -39,7 +39,7 @@ internal sealed class ControlFlow
 
         // An endless loop ends each round at its start.
         HashSet<int> exits = all.Exists(_exits.Contains) ? _exits : [all.DefaultIfEmpty().Min()];
-        return all.Where(_targets.Contains).Select(join => Reach(condition, join))
+        return all.Where(_blockStarts.Contains).Select(join => Reach(condition, join))
             .FirstOrDefault(before => !before.Exists(exits.Contains), all);
     }
 
