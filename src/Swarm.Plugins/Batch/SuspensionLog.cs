@@ -13,7 +13,7 @@ internal static class SuspensionLog
     /// <remarks>They follow those of <see cref="JobSampler"/> and <see cref="WriterScan"/>.</remarks>
     internal const string Start = """
         swarm_watch() {
-          swarm_over=; trap 'swarm_over=yes' ALRM
+          swarm_over=; trap 'swarm_over=yes' ALRM; trap '' HUP INT TERM
           while :; do
             swarm_last=$swarm_over
             read -r swarm_now _ </proc/uptime || return

@@ -17,21 +17,28 @@ internal static class WriterScan
 
     /// <summary>
     /// The suffix of the mark that a signal has ended the first process, and that the others have ended too. Its time
-    /// is that of the signal.
+    /// is that of the stop signal, or of the end after a warning.
     /// </summary>
     internal const string Stopped = ".stopped";
 
+    /// <summary>The suffix of the mark that a stop signal has come. Its time is that of the signal.</summary>
+    internal const string Signal = ".signal";
+
+    /// <summary>The suffix of the list that is written in place of the first after that signal.</summary>
+    internal const string Late = ".late";
+
     /// <summary>The line with which <see cref="JobSignals"/> records a stop signal.</summary>
-    internal const string OnSignal = """[ -z "$swarm_list" ] || true >>"$swarm_list.signal" """;
+    internal const string OnSignal = $"""[ -z "$swarm_list" ] || true >>"$swarm_list{Signal}" """;
 
     /// <summary>The lines that define <c>swarm_scan</c>. They come before the loop.</summary>
-    /// <remarks>A scan after the signal would miss the files whose writers that has killed.</remarks>
+    /// <remarks>A scan after the signal misses the files whose writers that has killed.</remarks>
     internal static string Define(ActivityContext context) => context.Spec.Checkpoint is null
         ? "swarm_scan() { :; }\n"
         : $$"""
             mkdir -p "$swarm_marks.scans"; swarm_list=$swarm_marks.scans/{{List}}$swarm_element
             swarm_scan() (
-              [ ! -e "$swarm_list.signal" ] && true >"$swarm_list.time" || exit
+              [ ! -e "$swarm_list{{Signal}}" ] || swarm_list=$swarm_list{{Late}}
+              true >"$swarm_list.time" || exit
               find /proc/[0-9]*/fd -perm -u+w -lname {{JobScript.Quote($"*/{Path.GetFileName(context.Folder)}/*")}} \
                 -printf '%h %f %l\n' | while read -r folder number path; do
                 { read -r _; read -r _ flags; } <"${folder}info/$number" && [ $((flags & 02000)) = 0 ] &&
@@ -45,7 +52,8 @@ internal static class WriterScan
     /// <summary>The lines after the program.</summary>
     internal static string AtEnd(ActivityContext context) => context.Spec.Checkpoint is null ? "" : $$"""
         if [ $code -le {{JobSignals.ExitCodeBase}} ]; then true >"$swarm_list{{Exited}}"
-        else cp -p "$swarm_list.signal" "$swarm_list{{Stopped}}"; fi 2>/dev/null
+        elif [ "$swarm_asked" ]; then cp -p "$swarm_list{{Signal}}" "$swarm_list{{Stopped}}"
+        elif [ "$swarm_warned" ]; then true >"$swarm_list{{Stopped}}"; fi 2>/dev/null
 
         """;
 }

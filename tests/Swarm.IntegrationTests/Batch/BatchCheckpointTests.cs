@@ -10,6 +10,9 @@ namespace Swarm.IntegrationTests.Batch;
 /// <summary>Checkpoints and raised limits of a job in a scripted batch system.</summary>
 public sealed class BatchCheckpointTests
 {
+    private const string KillAfterGrace =
+        """kill $p; until [ "$(find "$list.late" -newer state 2>/dev/null)" ]; do sleep 0.1; done;""";
+
     [Fact]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
@@ -58,6 +61,8 @@ public sealed class BatchCheckpointTests
     [InlineData("exec 3>> state", true)]
     [InlineData("true > state; exec 3> other", true)]
     [InlineData("exec 3> other", false, "exec 3> state; echo half >&3;")]
+    [InlineData("trap 'echo whole > state' TERM; exec 3> other", true, KillAfterGrace)]
+    [InlineData("trap 'exec 4> state' TERM; exec 3> other", false, KillAfterGrace)]
     public async Task A_lost_job_leaves_no_checkpoint_that_it_was_writing(string open, bool isSaved, string late = "")
     {
         string line = $$"""

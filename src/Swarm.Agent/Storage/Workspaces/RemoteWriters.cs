@@ -51,14 +51,22 @@ internal static class RemoteWriters
 
     /// <summary>Whether the end of a job has killed the writer of one of some files.</summary>
     /// <inheritdoc cref="MayBeWriting" path="/param"/>
-    /// <remarks>
-    /// If its processes ended by themselves, one that has written since the signal has handled it. If they were killed,
-    /// any file may be unfinished that has changed since the last scan.
-    /// </remarks>
     internal static bool WereKilled(string root, IReadOnlyDictionary<string, long> files) =>
-        JobListsIn(root).Any(list => TimeOf(list + WriterScan.Stopped) is { } signal
-            ? NamesIn(list, root).Any(name => files.TryGetValue(name, out long written) && written <= signal)
-            : NamesIn(list, root).Any(files.ContainsKey) || files.Values.DefaultIfEmpty().Max() >= TimeOf(list));
+        JobListsIn(root).Any(list =>
+        {
+            // A process that has written since the signal has handled it.
+            long? stopped = TimeOf(list + WriterScan.Stopped);
+            long signal = stopped ?? TimeOf(list + WriterScan.Signal) ?? long.MaxValue;
+            if (NamesIn(list, root).Any(name => files.TryGetValue(name, out long written) && written <= signal))
+            {
+                return true;
+            }
+
+            // If the processes did not end by themselves, any change since the last scan may be unfinished.
+            string last = TimeOf(list + WriterScan.Late) is null ? list : list + WriterScan.Late;
+            return stopped is null
+                && (NamesIn(last, root).Any(files.ContainsKey) || files.Values.DefaultIfEmpty().Max() >= TimeOf(last));
+        });
 
     private static long? LatestScanOf(string root) => ListsIn(root).Max(TimeOf);
 
