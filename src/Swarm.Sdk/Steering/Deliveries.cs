@@ -29,6 +29,7 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
 
     // How many new steps the program had added at the last delivery; null once it has been at rest since.
     private int? _newSteps = 0;
+    private long _wakings;
 
     /// <summary>The number of the latest event that the program has seen.</summary>
     internal long Seen { get; private set; }
@@ -118,7 +119,8 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
     public bool TryDeliver()
     {
         // The earlier run would have sent a step that follows directly from a result before any that is still missing.
-        if (replay.NewSteps > _newSteps && !replay.IsComplete)
+        // A branch that has woken meanwhile may have slept until the end of that run.
+        if (replay.NewSteps > _newSteps && scheduler.Wakings == _wakings && !replay.IsComplete)
         {
             stop(replay.Divergence());
         }
@@ -130,7 +132,7 @@ internal sealed class Deliveries(ProgramScheduler scheduler, Replay replay, Acti
         }
 
         Prepare(waiter);
-        (Seen, _newSteps) = (Math.Max(Seen, waiter.Event), replay.NewSteps);
+        (Seen, _newSteps, _wakings) = (Math.Max(Seen, waiter.Event), replay.NewSteps, scheduler.Wakings);
         Deliver(waiter);
         return true;
     }

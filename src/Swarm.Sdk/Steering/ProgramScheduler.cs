@@ -17,15 +17,17 @@ internal sealed class ProgramScheduler(bool ownsProcess)
     private readonly List<(TaskCompletionSource Done, bool CountsVoids)> _drains = [];
 
     // Continuations that the scheduler's thread has caused, in their order; and those from other threads and timers, in
-    // the order of the turns that began to wait.
+    // the order of the turns that began to wait. A branch that was asleep at the last delivery comes last, so that it
+    // cannot split what follows from a result.
     private readonly Queue<Action> _caused = [];
-    private readonly PriorityQueue<Action, (long Turn, long Version)> _foreign = new();
+    private readonly PriorityQueue<Action, (bool WasAsleep, long Turn, long Version)> _foreign = new();
     private readonly Queue<Action> _sendings = [];
 
     // Null while no campaign is open.
     private Thread? _thread;
     private volatile bool _isBusy;
     private bool _hasNews;
+    private long _turnAtDelivery;
 
     // It changes whenever the program does anything.
     private long _version;
@@ -39,6 +41,9 @@ internal sealed class ProgramScheduler(bool ownsProcess)
     /// <summary>That of a program which the command or an agent has started; null in any other process.</summary>
     internal static ProgramScheduler? OfProcess { get; } =
         CampaignNotice.HasParent || HostedProgram.IsRunning ? new(ownsProcess: true) : null;
+
+    /// <summary>How often a branch has gone on that was asleep at the delivery before.</summary>
+    internal long Wakings { get; private set; }
 
     /// <summary>Notes that this thread adds a step, which must not be sent before the thread waits or yields.</summary>
     internal void TakeFloor()
@@ -133,7 +138,7 @@ internal sealed class ProgramScheduler(bool ownsProcess)
         }
         else
         {
-            _foreign.Enqueue(continuation, (origin.Number, _version));
+            _foreign.Enqueue(continuation, (origin.Number <= _turnAtDelivery, origin.Number, _version));
         }
 
         Wake();
@@ -243,8 +248,7 @@ internal sealed class ProgramScheduler(bool ownsProcess)
                 if (isAtRest || (_caused.Count > 0 && _blocked == 0))
                 {
                     _isBusy = true;
-                    return _caused.TryDequeue(out Action? next) || _foreign.TryDequeue(out next, out _)
-                        || _sendings.TryDequeue(out next) ? next : Deliver;
+                    return Dequeue();
                 }
 
                 (version, hasOthers) = (_version, _beside + _blocked > 0);
@@ -256,6 +260,28 @@ internal sealed class ProgramScheduler(bool ownsProcess)
                 (restingAt, pause) = (version, default);
             }
         }
+    }
+
+    private Action Dequeue()
+    {
+        if (_caused.TryDequeue(out Action? next))
+        {
+            return next;
+        }
+
+        if (_foreign.TryDequeue(out next, out (bool WasAsleep, long, long) order))
+        {
+            Wakings += order.WasAsleep ? 1 : 0;
+            return next;
+        }
+
+        if (_sendings.TryDequeue(out next))
+        {
+            return next;
+        }
+
+        _turnAtDelivery = ProgramTurn.Latest;
+        return Deliver;
     }
 
     private bool AwaitWork()

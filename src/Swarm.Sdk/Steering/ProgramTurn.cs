@@ -34,6 +34,9 @@ internal sealed class ProgramTurn : SynchronizationContext
     /// <summary>That of this thread; null outside the program's code.</summary>
     internal static ProgramTurn? Running => s_running;
 
+    /// <summary>The number of the latest turn.</summary>
+    internal static long Latest => Interlocked.Read(ref s_count);
+
     /// <summary>Its position among all turns.</summary>
     internal long Number { get; } = Interlocked.Increment(ref s_count);
 

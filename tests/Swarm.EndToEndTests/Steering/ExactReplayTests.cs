@@ -57,6 +57,30 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
+    public async Task A_branch_that_wakes_only_in_the_replay_is_no_divergence()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        const string Body = """
+            await c.Noop("first");
+            TaskCompletionSource alarm = new();
+            Task sleeper = SleepAsync();
+            await c.Noop("second");
+            if (args is ["again"]) { Thread ring = new(alarm.SetResult); ring.UnsafeStart(); ring.Join(); }
+            await c.Noop("third");
+            await c.Noop("fourth");
+            if (args is []) System.Diagnostics.Process.GetCurrentProcess().Kill();
+            await sleeper;
+
+            async Task SleepAsync() { await alarm.Task; await c.Noop("woken"); }
+            """;
+
+        await RunAsync(swarm.Home, Body, "--id", "waking");
+
+        (await RunAsync(swarm.Home, Body, "--id", "waking", "--", "again")).AssertSuccess();
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
     public async Task Threads_send_whole_steps_and_the_program_stays_for_its_async_lambdas()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -242,7 +266,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         do
         {
             run = await RunUpToAsync(++limit, id);
-            Assert.DoesNotContain("cannot continue", run.Error);
+            Assert.False(run.Error.Contains("cannot continue"), run.Error);
             Assert.True(run.ExitCode == ExitCode.Done || LinesOf(run).Length == limit, run.Error);
         }
         while (run.ExitCode != ExitCode.Done);
