@@ -14,6 +14,9 @@ internal sealed class ProgramTurn : SynchronizationContext
     internal const int MainThread = 1;
 
     private static readonly AsyncLocal<ProgramScheduler?> s_program = new(OnSwitch);
+
+    // Unlike s_isInSdk, this follows the SDK's work onto other threads.
+    private static readonly AsyncLocal<bool> s_isSdkWork = new();
     private static long s_count;
     private static ProgramTurn? s_ofMain;
 
@@ -49,7 +52,12 @@ internal sealed class ProgramTurn : SynchronizationContext
     /// <summary>Makes the calling method and all that it goes on to do part of a program.</summary>
     /// <param name="scheduler">That of the program, unless the caller has one.</param>
     /// <returns>The caller's scheduler.</returns>
-    internal static ProgramScheduler Join(ProgramScheduler scheduler) => s_program.Value ??= scheduler;
+    /// <remarks>
+    /// A campaign that the SDK makes for itself joins nothing. The program may be waiting for that work, which would
+    /// then wait for the program's thread.
+    /// </remarks>
+    internal static ProgramScheduler Join(ProgramScheduler scheduler) =>
+        s_isSdkWork.Value ? scheduler : s_program.Value ??= scheduler;
 
     /// <summary>Ends the turn of an entry point that is not async and has returned.</summary>
     internal static void EndMain() => s_ofMain?._scheduler.OnLeft(s_ofMain);
@@ -128,18 +136,19 @@ internal sealed class ProgramTurn : SynchronizationContext
         private readonly ProgramScheduler? _program;
         private readonly SynchronizationContext? _context = Current;
         private readonly bool _wasInSdk = s_isInSdk;
+        private readonly bool _wasSdkWork = s_isSdkWork.Value;
 
         internal SdkScope(ProgramScheduler? program)
         {
             (_program, s_isInSdk) = (program, true);
-            s_program.Value = null;
+            (s_program.Value, s_isSdkWork.Value) = (null, true);
             SetSynchronizationContext(null);
         }
 
         public void Dispose()
         {
             SetSynchronizationContext(_context);
-            s_program.Value = _program;
+            (s_program.Value, s_isSdkWork.Value) = (_program, _wasSdkWork);
             s_isInSdk = _wasInSdk;
         }
     }

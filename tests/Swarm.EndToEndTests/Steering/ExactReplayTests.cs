@@ -81,6 +81,18 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
+    public async Task A_program_that_reads_a_file_before_its_first_step_can_be_detached()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        const string Body = "await File.ReadAllTextAsync(\"c.cs\"); await Task.Yield(); await c.Noop(\"first\");";
+
+        (await RunAsync(swarm.Home, Body, "--id", "late", "--detach")).AssertSuccess();
+
+        (await FinishAsync(swarm.Home, ["campaign", "watch", "late"])).AssertSuccess();
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
     public async Task Threads_send_whole_steps_and_the_program_stays_for_its_async_lambdas()
     {
         TestSwarm swarm = await solo.UseAsync();
