@@ -81,10 +81,10 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
-    public async Task A_program_that_reads_a_file_before_its_first_step_can_be_detached()
+    public async Task A_program_that_yields_before_its_first_step_can_be_detached()
     {
         TestSwarm swarm = await solo.UseAsync();
-        const string Body = "await File.ReadAllTextAsync(\"c.cs\"); await Task.Yield(); await c.Noop(\"first\");";
+        const string Body = "c.Detached = new() { Files = [] }; await Task.Yield(); await c.Noop(\"first\");";
 
         (await RunAsync(swarm.Home, Body, "--id", "late", "--detach")).AssertSuccess();
 
