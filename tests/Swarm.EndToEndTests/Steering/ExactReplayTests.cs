@@ -221,6 +221,71 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
+    public async Task The_clock_is_followed_through_delegates_and_interfaces()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            Func<DateTime> now = () => DateTime.Now; // refused
+            await c.Step("variable").Run("echo", now().Hour);
+            Func<int, int> draw = n => Random.Shared.Next(n); // refused
+            await c.Step("passed").Run("echo", Enumerable.Range(1, 3).Select(draw).Sum());
+            T Twice<T>(Func<T> make) { make(); return make(); }
+            await c.Step("parameter").Run("echo", Twice(() => Environment.TickCount64)); // refused
+            Func<Guid> id = Guid.NewGuid;
+            await c.Step("group").Run("echo", $"{id()}"); // refused
+            Func<DateTime> remote = () => DateTime.UtcNow;
+            await c.Step("remote").Call(remote);
+            IClock real = new RealClock(), printed = new PrintedClock();
+            Console.WriteLine(printed.Hour);
+            await c.Step("interface").Run("echo", real.Hour);
+            Picker picker = new RandomPicker();
+            await c.Step("override").Run("echo", picker.Pick());
+
+            interface IClock { int Hour { get; } }
+            class RealClock : IClock { public int Hour => DateTime.Now.Hour; } // refused
+            class PrintedClock : IClock { public int Hour => DateTime.Now.Hour; }
+            class Picker { public virtual int Pick() => 1; }
+            class RandomPicker : Picker { public override int Pick() => Random.Shared.Next(); } // refused
+            """);
+
+        AssertRefusedAtItsMarks(swarm, run);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_clock_is_followed_into_a_class_library()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        swarm.Home.File("lab/Lab.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
+            </Project>
+            """);
+        swarm.Home.File("lab/Lab.cs", """
+            public static class Lab
+            {
+                static readonly System.Random s_random = new();
+                public static int Spot() => s_random.Next();
+                public static string Stamp() => $"{System.DateTime.Now}";
+                public static int Log(int value) { System.Console.WriteLine(System.DateTime.Now); return value; }
+            }
+            """);
+        swarm.Home.File("app/c.cs", """
+            #:project ../lab/Lab.csproj
+            var c = new Swarm.Sdk.Campaign("library");
+            await c.Step("measure").Run("echo", Lab.Spot(), Lab.Stamp(), Lab.Log(1));
+            """);
+
+        CommandResult run = await FinishAsync(swarm.Home, ["campaign", "run", "app/c.cs"]);
+
+        run.AssertEnded(ExitCode.Usage);
+        Assert.Equal(
+            ["Lab.cs:3:", "Lab.cs:5:"],
+            System.Text.RegularExpressions.Regex.Matches(run.Error, @"\w+\.cs:\d+:").Select(one => one.Value).Order());
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
     public async Task A_program_may_print_and_record_the_time_and_pace_itself_by_it()
     {
         TestSwarm swarm = await solo.UseAsync();

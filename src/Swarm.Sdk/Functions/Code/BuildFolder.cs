@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Runtime.Loader;
 using System.Text.Json;
 
 namespace Swarm.Sdk.Functions.Code;
@@ -18,6 +19,7 @@ internal sealed class BuildFolder
     private readonly string _name;
     private readonly JsonElement[] _libraries;
     private readonly List<JsonElement> _used;
+    private readonly HashSet<string> _ownNames;
 
     private BuildFolder(string program)
     {
@@ -27,6 +29,14 @@ internal sealed class BuildFolder
         ILookup<string, JsonElement> byName =
             libraries.ToLookup(one => one.Name.Split('/')[0], one => one.Value, StringComparer.OrdinalIgnoreCase);
         _libraries = [.. libraries.Select(one => one.Value)];
+
+        _ownNames =
+        [
+            .. from library in all.GetProperty("libraries").EnumerateObject()
+               where library.Value.GetProperty("type").GetString() != "package"
+               from entry in byName[library.Name.Split('/')[0]].SelectMany(one => EntriesOf(one, "runtime"))
+               select Path.GetFileNameWithoutExtension(entry.Name),
+        ];
 
         // The program comes first. The list grows while it is read.
         _used = [_libraries[0]];
@@ -60,6 +70,15 @@ internal sealed class BuildFolder
     /// <summary>The folder of an assembly that is a program; null for any other.</summary>
     internal static BuildFolder? Of(Assembly? assembly) =>
         assembly?.Location is [_, ..] path && File.Exists(Path.ChangeExtension(path, ".deps.json")) ? new(path) : null;
+
+    /// <summary>The user's own class libraries, as opposed to packages, that an assembly refers to.</summary>
+    internal IEnumerable<Assembly> ProjectsOf(Assembly assembly) =>
+        from name in assembly.GetReferencedAssemblies()
+        where _ownNames.Contains(name.Name!)
+        let library = AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName(name)
+        where SourceLines.ReaderOf(library) is not null
+        from one in ProjectsOf(library).Prepend(library)
+        select one;
 
     /// <summary>The paths of the files that <c>deps.json</c> does not list, such as the data of packages.</summary>
     internal IEnumerable<string> FindContent()

@@ -10,7 +10,7 @@ namespace Swarm.Sdk.Steering.Hazards;
 /// <param name="flow">The graph.</param>
 /// <param name="owner">The token of the method as it was written.</param>
 /// <param name="body">One of its <see cref="BodiesOf"/>.</param>
-internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
+internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
 {
     private readonly ControlFlow _ways = new(body);
     private readonly MethodVariables _variables = new(flow, owner, body);
@@ -55,7 +55,12 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
 
         object[] operands = Pop(code == OpCodes.Ret ? _stack.Count : CountOf(code.StackBehaviourPop));
         string name = code.Name!;
-        if (operand is MethodBase function && flow.IsOwn(function))
+        if (operand is FieldInfo { IsStatic: true, DeclaringType.TypeInitializer: { } setUp } && flow.IsOwn(setUp))
+        {
+            flow.Include(setUp);
+        }
+
+        if (operand is MethodBase function && (flow.IsOwn(function) || Hazard.In(function) is not null))
         {
             _stack.Add(LambdaOf(function));
         }
@@ -75,7 +80,7 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
         {
             _stack.AddRange(operands[0], operands[0]);
         }
-        else if (code == OpCodes.Ret && operands is [var result] && body.MetadataToken == owner)
+        else if (code == OpCodes.Ret && operands is [var result] && new Token(body) == owner)
         {
             Assign(new Result(owner), result);
         }
@@ -110,7 +115,7 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
         object[] values = [.. isNew ? [result] : Array.Empty<object>(), .. given.Select(MethodVariables.NodeOf)];
         if (call.DeclaringType!.IsAssignableTo(typeof(Delegate)) && isNew)
         {
-            result = values[^1];
+            result = values[^1] is Lambda lambda ? AsDelegate(lambda, call.DeclaringType) : Join(values);
         }
         else if (ProgramCalls.IsDecision(call))
         {
@@ -136,6 +141,16 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
             CallLibrary(call, values, result);
         }
 
+        if (isNew && flow.IsOwn(call))
+        {
+            flow.AddCallee(result, called =>
+                Overrides.Find(call.DeclaringType, called) is { } found && flow.IsOwn(found) ? found : null);
+        }
+        else if (call.IsVirtual && (flow.IsOwn(call) || call.DeclaringType.IsInterface) && !call.IsStatic)
+        {
+            CallLater(values[0], call, found => Enter(found, values, result));
+        }
+
         if (isNew || (call is MethodInfo method && method.ReturnType != typeof(void)))
         {
             _stack.Add(result);
@@ -145,11 +160,11 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
     private void Enter(MethodBase method, object[] values, object result)
     {
         flow.Include(method);
-        flow.Add(new Result(method.MetadataToken), result);
-        Assign(Parameter.CallOf(method.MetadataToken), Parameter.CallOf(owner));
+        flow.Add(new Result(new Token(method)), result);
+        Assign(Parameter.CallOf(new Token(method)), Parameter.CallOf(owner));
         foreach ((int i, object value) in values.Index())
         {
-            Parameter parameter = new(method.MetadataToken, i);
+            Parameter parameter = new(new Token(method), i);
             flow.Add(value, parameter);
             flow.Add(value, new[] { result }.Where(_ => flow.IsReturned(parameter)));
         }
@@ -166,10 +181,19 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
             flow.Add(hazard, inputs);
         }
 
-        foreach (MethodBase lambda in values.OfType<Lambda>().Select(one => one.Method))
+        Type[] types = [.. call.IsStatic ? [] : new[] { call.DeclaringType! },
+            .. call.GetParameters().Select(one => one.ParameterType)];
+        foreach ((Type type, object value) in types.Zip(values))
         {
-            object[] target = lambda.IsStatic ? [] : [new()];
-            Enter(lambda, [.. target, .. lambda.GetParameters().Select(_ => inputs)], result);
+            if (value is Lambda lambda)
+            {
+                Invoke(lambda.Method, inputs, result);
+            }
+            else if (type.IsAssignableTo(typeof(Delegate)) && type.GetMethod(nameof(Action.Invoke)) is { } invoke
+                && (call.IsStatic || value != values[0] || call.Name == invoke.Name))
+            {
+                CallLater(value, invoke, method => Invoke(method, inputs, result));
+            }
         }
 
         if (ProgramCalls.IsRace(call) && _statements.Exists(one => one.Calls.Exists(ProgramCalls.Steers)))
@@ -188,6 +212,30 @@ internal sealed class MethodFlow(ValueFlow flow, int owner, MethodBase body)
         {
             Assign(values[i], inputs);
         }
+    }
+
+    private void Invoke(MethodBase method, object inputs, object result)
+    {
+        object[] target = method.IsStatic ? [] : [new()];
+        Action<MethodBase, object[], object> call = flow.IsOwn(method) ? Enter : CallLibrary;
+        call(method, [.. target, .. method.GetParameters().Select(_ => inputs)], result);
+    }
+
+    // Which code it runs is known once the delegates and objects that get here are.
+    private void CallLater(object callee, MethodBase called, Action<MethodBase> enter)
+    {
+        int offset = _offset;
+        flow.Add(callee, new IndirectCall(called, method =>
+        {
+            _offset = offset;
+            enter(method);
+        }));
+    }
+
+    private Lambda AsDelegate(Lambda lambda, Type type)
+    {
+        flow.AddCallee(lambda, called => Overrides.IsAlike(type, called.DeclaringType!) ? lambda.Method : null);
+        return lambda;
     }
 
     // A step gets the variables that its function has captured.

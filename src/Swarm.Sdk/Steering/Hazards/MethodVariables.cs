@@ -9,7 +9,7 @@ namespace Swarm.Sdk.Steering.Hazards;
 
 /// <summary>The nodes of the locals, parameters and fields that a method uses.</summary>
 /// <inheritdoc cref="MethodFlow" path="/param"/>
-internal sealed class MethodVariables(ValueFlow flow, int owner, MethodBase body)
+internal sealed class MethodVariables(ValueFlow flow, Token owner, MethodBase body)
 {
     // An async method compares it to find the await at which it goes on. That is no decision of the program.
     private static readonly object s_state = new();
@@ -30,8 +30,8 @@ internal sealed class MethodVariables(ValueFlow flow, int owner, MethodBase body
     {
         Temporary temporary => temporary.Node,
         FieldInfo item when IsTuple(item.DeclaringType!) => new Field((item.DeclaringType, item.Name)),
-        FieldInfo local when local.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine)) => local.MetadataToken,
-        FieldInfo field => new Field(field.MetadataToken),
+        FieldInfo local when local.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine)) => new Token(local),
+        FieldInfo field => new Field(new Token(field)),
         _ => value,
     };
 
@@ -43,9 +43,9 @@ internal sealed class MethodVariables(ValueFlow flow, int owner, MethodBase body
         FieldInfo { Name: ['<', '>', not '3', ..] } field => TemporaryOf(field),
         FieldInfo field when flow.IsOwn(field) || IsTuple(field.DeclaringType!) => NodeOf(field),
         byte[] bytes when code.Name![2..] is ['l', 'o', 'c', ..] && IndexOf(code, bytes) is var index =>
-            _named.Contains(index) ? (body.MetadataToken, index) : TemporaryOf(index),
+            _named.Contains(index) ? (new Token(body), index) : TemporaryOf(index),
         byte[] bytes when code.Name![2..] is ['a', 'r', 'g', ..] =>
-            new Parameter(body.MetadataToken, IndexOf(code, bytes)),
+            new Parameter(new(body), IndexOf(code, bytes)),
         _ => null,
     };
 

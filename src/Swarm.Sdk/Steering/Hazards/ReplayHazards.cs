@@ -17,17 +17,24 @@ internal static class ReplayHazards
             from call in MethodCode.MembersOf(method).Select(one => one.Member).OfType<MethodBase>()
             select (method, call)).ToLookup(one => one.method, one => one.call);
         HashSet<MethodBase> steering = [.. from method in calls where method.Any(Steers) select method.Key];
-        List<ProgramStatement>[] methods = [.. steering.Select(ProgramStatement.AllOf)];
-        HashSet<Hazard> found = [.. methods.SelectMany(FindBusyWaits), .. methods.SelectMany(FindLateSettings)];
-        if (calls.SelectMany(method => method).Any(call => Hazard.In(call) is not null))
+        HashSet<Assembly> own = [program, .. BuildFolder.Of(program)?.ProjectsOf(program) ?? []];
+        HashSet<Hazard> found = [];
+        if (own.Count > 1 || calls.SelectMany(method => method).Any(call => Hazard.In(call) is not null))
         {
-            found.UnionWith(new ValueFlow(program).FindHazards(
+            ValueFlow flow = new(own);
+            found.UnionWith(flow.FindHazards(
                 from method in calls.Select(one => one.Key)
                 where method == program.EntryPoint || method is ConstructorInfo { IsStatic: true }
                     || (!IsMoveNext(method) && ValueFlow.BodiesOf(method).Any(steering.Contains))
                 select method));
+
+            // A library's other methods may be meant for other programs.
+            steering.UnionWith(flow.Methods.SelectMany(ValueFlow.BodiesOf).Where(body =>
+                MethodCode.MembersOf(body).Select(one => one.Member).OfType<MethodBase>().Any(Steers)));
         }
 
+        List<ProgramStatement>[] methods = [.. steering.Select(ProgramStatement.AllOf)];
+        found.UnionWith([.. methods.SelectMany(FindBusyWaits), .. methods.SelectMany(FindLateSettings)]);
         if (found.Count > 0)
         {
             throw new CampaignInvalidException(

@@ -8,11 +8,14 @@ namespace Swarm.Sdk.Steering.Hazards;
 /// A graph of where the values of a program go. A node is a variable, a field of all objects of its class, or an
 /// intermediate value. It covers the code that the program runs itself, and not the functions that it gives to steps.
 /// </summary>
-internal sealed class ValueFlow(Assembly program)
+/// <param name="own">The program's assembly, and those of the user's class libraries.</param>
+internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
 {
     private readonly Dictionary<object, List<IEnumerable<object>>> _edges = [];
     private readonly Dictionary<Parameter, bool> _isReturned = [];
-    private readonly HashSet<int> _included = [];
+    private readonly Dictionary<Token, MethodBase> _included = [];
+    private readonly Dictionary<object, Func<MethodBase, MethodBase?>> _callees = [];
+    private readonly HashSet<(object Callee, IndirectCall Call)> _connected = [];
     private readonly Queue<MethodBase> _unread = [];
 
     /// <summary>The node of all that shapes steps.</summary>
@@ -20,6 +23,9 @@ internal sealed class ValueFlow(Assembly program)
 
     /// <summary>The values that a replay would not repeat.</summary>
     internal HashSet<Hazard> Sources { get; } = [];
+
+    /// <summary>The methods that the program runs itself.</summary>
+    internal IEnumerable<MethodBase> Methods => _included.Values;
 
     /// <summary>The code of a method. That of an async method or an iterator is in a class of its own.</summary>
     internal static IEnumerable<MethodBase> BodiesOf(MethodBase method) =>
@@ -32,27 +38,36 @@ internal sealed class ValueFlow(Assembly program)
     internal IEnumerable<Hazard> FindHazards(IEnumerable<MethodBase> roots)
     {
         roots.ToList().ForEach(Include);
-        while (_unread.TryDequeue(out MethodBase? method))
+        do
         {
-            foreach (MethodBase body in BodiesOf(method))
+            while (_unread.TryDequeue(out MethodBase? method))
             {
-                new MethodFlow(this, method.MetadataToken, body).Read();
+                foreach (MethodBase body in BodiesOf(method))
+                {
+                    new MethodFlow(this, new(method), body).Read();
+                }
             }
         }
+        while (ConnectCalls());
 
-        return Sources.Where(source => Reaches(source, Steps));
+        return Sources.Where(source => ReachOf(source).Contains(Steps));
     }
 
-    internal bool IsOwn(MemberInfo member) => member.Module == program.ManifestModule;
+    internal bool IsOwn(MemberInfo member) => own.Contains(member.Module.Assembly);
 
     /// <summary>Adds a method that the program runs itself.</summary>
     internal void Include(MethodBase method)
     {
-        if (_included.Add(method.MetadataToken))
+        if (!_included.ContainsKey(new(method)))
         {
-            _unread.Enqueue(method.Module.ResolveMethod(method.MetadataToken)!);
+            _unread.Enqueue(_included[new(method)] = method.Module.ResolveMethod(method.MetadataToken)!);
         }
     }
+
+    /// <summary>Adds a delegate or an object, which runs at each <see cref="IndirectCall"/> that it gets to.</summary>
+    /// <param name="node">Its node.</param>
+    /// <param name="methodFor">What it runs in place of a called method; null if it cannot be called so.</param>
+    internal void AddCallee(object node, Func<MethodBase, MethodBase?> methodFor) => _callees[node] = methodFor;
 
     /// <summary>Adds edges. They are enumerated only if a hazard gets there, once all methods are read.</summary>
     internal void Add(object from, params IEnumerable<object> to)
@@ -67,25 +82,37 @@ internal sealed class ValueFlow(Assembly program)
         // A recursive call finds the first answer.
         if (_isReturned.TryAdd(parameter, false))
         {
-            _isReturned[parameter] = Reaches(parameter, new Result(parameter.Method));
+            _isReturned[parameter] = ReachOf(parameter).Contains(new Result(parameter.Method));
         }
 
         return _isReturned[parameter];
     }
 
+    // Returns whether there are new edges.
+    private bool ConnectCalls()
+    {
+        List<(IndirectCall Call, MethodBase? Method)> found =
+        [
+            .. from callee in _callees
+               from call in ReachOf(callee.Key).OfType<IndirectCall>()
+               where _connected.Add((callee.Key, call))
+               select (call, callee.Value(call.Called)),
+        ];
+        found.RemoveAll(one => one.Method is null);
+        found.ForEach(one => one.Call.Enter(one.Method!));
+        _isReturned.Clear();
+        return found.Count > 0;
+    }
+
     // A value that one caller has passed in does not return to the others, unless a field has kept it.
-    private bool Reaches(object from, object goal)
+    private IEnumerable<object> ReachOf(object from)
     {
         HashSet<(object, bool)> seen = [];
         Stack<(object Node, bool IsPassed)> open = new([(from, false)]);
         while (open.TryPop(out (object Node, bool IsPassed) one))
         {
             bool isPassed = one.Node is Parameter || (one.IsPassed && one.Node is not Field);
-            if (one.Node.Equals(goal))
-            {
-                return true;
-            }
-
+            yield return one.Node;
             if (seen.Add((one.Node, isPassed)) && !(isPassed && one.Node is Result))
             {
                 foreach (object next in _edges.GetValueOrDefault(one.Node, []).SelectMany(edges => edges))
@@ -94,18 +121,30 @@ internal sealed class ValueFlow(Assembly program)
                 }
             }
         }
-
-        return false;
     }
+
+    /// <summary>A member as it was written, whatever its type arguments are.</summary>
+    internal readonly record struct Token(Module Module, int Value)
+    {
+        internal Token(MemberInfo member)
+            : this(member.Module, member.MetadataToken)
+        {
+        }
+    }
+
+    /// <summary>A call of a delegate or a virtual method.</summary>
+    /// <param name="Called">The method that the code names.</param>
+    /// <param name="Enter">Adds the edges for a method that it may run.</param>
+    internal sealed record IndirectCall(MethodBase Called, Action<MethodBase> Enter);
 
     /// <summary>A parameter of a method. The object of an instance method is the first.</summary>
-    internal sealed record Parameter(int Method, int Index)
+    internal sealed record Parameter(Token Method, int Index)
     {
         /// <summary>Whether the method is called at all.</summary>
-        internal static Parameter CallOf(int method) => new(method, -1);
+        internal static Parameter CallOf(Token method) => new(method, -1);
     }
 
-    internal sealed record Result(int Method);
+    internal sealed record Result(Token Method);
 
     /// <summary>A delegate, which carries the variables that it has captured.</summary>
     internal sealed record Lambda(MethodBase Method);
