@@ -180,6 +180,7 @@ internal static class JobSignals
             [ $swarm_status -gt 128 ] && [ "$swarm_pending" ] || break
           done
           swarm_program=
+          {{WriterScan.Freeze}}
           case " {{StopNumbers}} {{WarningNumbers}} " in *" $((swarm_code - 128)) "*)
             for _ in 1 2 3 4 5; do [ "$swarm_asked$swarm_warned" ] || swarm_pause; done
           esac
@@ -192,9 +193,10 @@ internal static class JobSignals
           swarm_dismiss
         } 2>/dev/null
         swarm_note() { case "$swarm_pending " in *" $1 "*) ;; *) swarm_pending="$swarm_pending $1" ;; esac; }
+        swarm_note_stop() { swarm_asked=$1; {{WriterScan.Freeze}}; swarm_note $1; }
         swarm_pending= swarm_asked= swarm_warned=
         for swarm_signal in {{StopNumbers}}; do
-          trap "swarm_asked=$swarm_signal; swarm_note $swarm_signal" $swarm_signal
+          trap "swarm_note_stop $swarm_signal" $swarm_signal
         done
         for swarm_signal in {{WarningNumbers}}; do
           trap "swarm_warned=$swarm_signal; swarm_note $swarm_signal" $swarm_signal

@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
@@ -65,12 +66,35 @@ public sealed class BatchCheckpointTests
     [InlineData("trap 'exec 4> state' TERM; exec 3> other", false, KillAfterGrace)]
     public async Task A_lost_job_leaves_no_checkpoint_that_it_was_writing(string open, bool isSaved, string late = "")
     {
+        OutputManifest? saved = await EndJobAsync(open, $"{late} kill -9 $p");
+
+        Assert.Equal(isSaved, saved is not null);
+    }
+
+    // Slurm signals all processes at once, so the writer is dead before the job could look again.
+    [Theory]
+    [InlineData("", "exec 3> state; echo half >&3; kill $p $$", "old")]
+    [InlineData("", "rm state; exec 3> state; echo half >&3; kill $p; sleep 60", "old")]
+    [InlineData("trap 'echo whole > state; trap - TERM; kill $$' TERM;", "kill $p $$", "whole")]
+    public async Task A_write_just_before_the_signal_counts_only_with_a_handler(string trap, string end, string state)
+    {
+        // The agent has the spare once its content is in the store.
+        string digest = Digest.Of("old\n"u8).ToString()[^16..];
+        string stored = $"until find \"$root\" -name '*{digest}*' | grep -q .; do sleep 0.1; done";
+
+        OutputManifest? saved = await EndJobAsync($"{trap} echo old > state; {stored}; exec 3> other", end);
+
+        Assert.Equal(Digest.Of(Encoding.ASCII.GetBytes($"{state}\n")), Assert.Single(saved!.Files!).Digest);
+    }
+
+    private static async Task<OutputManifest?> EndJobAsync(string beforeScan, string afterScan)
+    {
         string line = $$"""
-            {{open}}; echo half >&3; touch opened
+            {{beforeScan}}; echo half >&3; touch opened
             p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
             list=$(dirname "$(tr '\0' '\n' </proc/$p/cmdline | tail -n 1)").scans/writing
             until [ "$(find "$list" -newer opened 2>/dev/null)" ]; do sleep 0.1; done
-            {{late}} kill -9 $p
+            {{afterScan}}
             """;
         using TempFolder tools = new();
         await using TestNet net = TestNet.Create();
@@ -81,10 +105,11 @@ public sealed class BatchCheckpointTests
         }
 
         TestSite site = net.Add("alpha");
+        line = $"root='{site.Root}'; {line}";
         await site.Fail(Orders.Single(
             Orders.Spec("lsf", ["sh", "-c", line], null) with { Checkpoint = new CheckpointPolicy(["state"]) }));
 
-        Assert.Equal(isSaved, site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint is not null);
+        return site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint?.Files;
     }
 
     [Fact]

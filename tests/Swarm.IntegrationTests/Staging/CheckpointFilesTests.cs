@@ -140,8 +140,11 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
         _alpha.Write("queue/todo/1", "item");
         _alpha.Write("in", "input");
         string ready = Path.Combine(Path.GetDirectoryName(_alpha.Root)!, "ready");
+
+        // A signal between a shell's fork and exec is lost, so the waiting process itself says that it is ready.
+        string wait = $"(true > '{ready}'; exec sleep 600)";
         ActivitySpec spec = Orders.Sh(
-            "long", $"if [ $SWARM_ATTEMPT = 1 ]; then {first}; touch '{ready}'; sleep 600; else {second}; fi")
+            "long", $"if [ $SWARM_ATTEMPT = 1 ]; then {first}; {wait}; else {second}; fi")
             .Reads("alpha://in", "alpha://queue");
         CheckpointPolicy policy = new([path]) { Grace = TimeSpan.FromSeconds(3) };
         RunOrder order = Orders.Single(spec with { Checkpoint = policy });

@@ -28,6 +28,7 @@ internal sealed class Checkpointer(
 
     private Digest? _replicated;
     private bool _wasSkipped;
+    private IReadOnlyList<OutputFile>? _spare;
 
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
@@ -71,15 +72,23 @@ internal sealed class Checkpointer(
 
     /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
     /// <param name="fetch">Updates the workspace from another host, or returns false; null on this host.</param>
+    /// <param name="jobRunTime">How long a batch job has run; null for other attempts.</param>
     internal async Task SavePeriodicallyAsync(
         CheckpointFiles files,
         Func<CancellationToken, Task<bool>>? fetch,
+        Func<TimeSpan>? jobRunTime,
         Action report,
         CancellationToken cancellationToken)
     {
         while (true)
         {
-            await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
+            Task due = Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
+            if (fetch is not null && jobRunTime is not null)
+            {
+                await KeepSpareAsync(files, fetch, jobRunTime, due, cancellationToken);
+            }
+
+            await due;
             SavedCheckpoint? before = Latest;
             await SaveAsync(files, fetch, isLast: false, s_replicationTimeout, cancellationToken);
             if (!ReferenceEquals(before, Latest))
@@ -136,6 +145,32 @@ internal sealed class Checkpointer(
 
     private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;
 
+    // The last write of a batch job may be unfinished, and one that writes every second would always lose its work.
+    // The pauses grow, so that a spare lacks a tenth of the run, and a long job stores few of them.
+    private async Task KeepSpareAsync(
+        CheckpointFiles files,
+        Func<CancellationToken, Task<bool>> fetch,
+        Func<TimeSpan> runTime,
+        Task due,
+        CancellationToken cancellationToken)
+    {
+        while (await Task.WhenAny(due, Task.Delay(s_pause + (runTime() / 10), time, cancellationToken)) != due
+            && !cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                if (runTime() > TimeSpan.Zero && files.AreSmall() && await fetch(cancellationToken))
+                {
+                    _spare = await files.SnapshotAsync(isLast: false, cancellationToken) ?? _spare;
+                }
+            }
+            catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+            {
+                // The next save reports it.
+            }
+        }
+    }
+
     private async Task<string?> SaveAsync(
         CheckpointFiles files,
         Func<CancellationToken, Task<bool>>? fetch,
@@ -154,12 +189,14 @@ internal sealed class Checkpointer(
             try
             {
                 if ((fetch is not null && !await fetch(cancellationToken))
-                    || await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
+                    || (await files.SnapshotAsync(isLast, cancellationToken) ?? (isLast ? _spare : null))
+                        is not { } saved)
                 {
                     problem = "the program was writing the files";
                     continue;
                 }
 
+                _spare = null;
                 if (saved.All(file => file.IsDirectory))
                 {
                     return NoFiles;

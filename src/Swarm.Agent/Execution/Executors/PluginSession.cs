@@ -199,6 +199,9 @@ internal sealed class PluginSession
         Task? saving = _attempt.Checkpointer?.SavePeriodicallyAsync(
             _attempt.CheckpointFilesIn(staged.Workspace, staged.Inputs.Watch),
             request.FetchCheckpoint,
+            request.IsBatchJob
+                ? () => _progress.IsWaiting ? TimeSpan.Zero : _attempt.Services.Time.GetElapsedTime(_progress.Since)
+                : null,
             _progress.Repeat,
             running.Token);
         Task? hashing = null;

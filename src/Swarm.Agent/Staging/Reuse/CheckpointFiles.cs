@@ -19,6 +19,8 @@ internal sealed class CheckpointFiles(
 {
     private const string CopyName = "checkpoint-copy";
     private const int MaxAgeSeconds = 10_000_000;
+    private const int MaxSmallFiles = 100;
+    private const int MaxSmallBytes = 16 << 20;
 
     private Dictionary<string, (FileStat Facts, OutputFile File)> _stored = [];
 
@@ -48,6 +50,10 @@ internal sealed class CheckpointFiles(
             File.SetLastWriteTimeUtc(target, now.AddSeconds(-age));
         }
     }
+
+    /// <summary>Whether there are files, and so few and small ones that a copy costs next to nothing.</summary>
+    internal bool AreSmall() => Find().Values is { Count: > 0 and <= MaxSmallFiles } files
+        && files.Sum(file => file.Stat.SizeBytes) <= MaxSmallBytes;
 
     /// <summary>
     /// Stores the files as they are now. The stored contents are marked to stay until the log names them.

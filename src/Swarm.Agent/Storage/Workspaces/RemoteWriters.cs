@@ -62,8 +62,17 @@ internal static class RemoteWriters
                 return true;
             }
 
+            // Without a handler, the signal may have killed a writer that began after the scan.
+            long? scan = TimeOf(list);
+            if (signal != long.MaxValue && TimeOf(list + WriterScan.Handled) is null
+                && files.Values.Any(written => scan <= written && written <= signal))
+            {
+                return true;
+            }
+
             // If the processes did not end by themselves, any change since the last scan may be unfinished.
-            string last = TimeOf(list + WriterScan.Late) is null ? list : list + WriterScan.Late;
+            string last = signal == long.MaxValue || TimeOf(list + WriterScan.Late) is null
+                ? list : list + WriterScan.Late;
             return stopped is null
                 && (NamesIn(last, root).Any(files.ContainsKey) || files.Values.DefaultIfEmpty().Max() >= TimeOf(last));
         });
