@@ -252,7 +252,39 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
+    public async Task Chance_is_followed_into_arguments_and_channels_and_an_optional_seed_counts_if_it_is_given()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            int[] order = [1, 2, 3], seeded = [1, 2, 3];
+            Random.Shared.Shuffle(order); // refused
+            new Random(7).Shuffle(seeded);
+            byte[] bytes = new byte[4];
+            new Random().NextBytes(bytes.AsSpan()); // refused
+            List<int> drawn = [];
+            void Draw(List<int> list, Random from) => list.Add(from.Next());
+            Draw(drawn, new Random()); // refused
+            var channel = System.Threading.Channels.Channel.CreateUnbounded<long>();
+            await channel.Writer.WriteAsync(Random.Shared.NextInt64()); // refused
+            await c.Step("all").Run("echo", order, seeded, bytes[0], drawn, await channel.Reader.ReadAsync());
+            await c.Step("hash").Run("echo", new Random("liver".GetHashCode()).Next()); // refused
+            bool isLate = false;
+            using var timer = new Timer(_ => isLate = true, null, 9000, 0); // refused
+            if (!isLate) await c.Step("early").Run("true");
+            int? seed = 7;
+            await c.Step("local").Run("echo", (seed.HasValue ? new Random(seed.Value) : new Random()).Next());
+            await c.Step("optional").Run("echo", new Given(new Random(7)).Next(), Seeded(7), LeftOut());
+            int Seeded(int? given = null) => (given is { } some ? new Random(some) : new Random()).Next();
+            int LeftOut(int? given = null) => (given is { } some ? new Random(some) : new Random()).Next(); // refused
+
+            class Given(Random? from = null) { readonly Random _from = from ?? Random.Shared; public int Next() => _from.Next(); }
+            """);
+
+        AssertRefusedAtItsMarks(swarm, run);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task The_clock_is_followed_into_a_class_library()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -17,6 +17,7 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
     private readonly List<ProgramStatement> _statements = ProgramStatement.AllOf(body);
     private readonly Dictionary<int, List<object>> _stacksAt = [];
     private readonly List<(int Offset, object Node)> _effects = [];
+    private readonly List<(int Offset, object Node)> _conditions = [];
     private List<object> _stack = [];
     private int _offset;
 
@@ -86,15 +87,20 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
         }
         else if (code.FlowControl == FlowControl.Cond_Branch)
         {
-            flow.Add(Join(operands), EffectsOf(_offset));
+            _conditions.Add((_offset, Join(operands)));
+            flow.Add(_conditions[^1].Node, EffectsOf(_offset));
         }
         else if (name.StartsWith("st", StringComparison.Ordinal) && operands is [var whole, .., var part])
         {
-            Assign(MethodVariables.NodeOf(whole), part);
+            Change(MethodVariables.NodeOf(whole), part);
         }
         else if (code == OpCodes.Initobj)
         {
-            (operands[0] as MethodVariables.Temporary)?.Clear();
+            (operands[0] as MethodVariables.Temporary)?.Node = new NullValue();
+        }
+        else if (code == OpCodes.Ldnull)
+        {
+            _stack.Add(new NullValue());
         }
         else if (CountOf(code.StackBehaviourPush) == 1)
         {
@@ -166,7 +172,18 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
         {
             Parameter parameter = new(new Token(method), i);
             flow.Add(value, parameter);
-            flow.Add(value, new[] { result }.Where(_ => flow.IsReturned(parameter)));
+            flow.Add(value, new[] { result }.Where(_ => flow.Reaches(parameter, new Result(parameter.Method))));
+            flow.Add(new Changed(parameter), value);
+            flow.Add(value, values.Where((_, j) => flow.Reaches(parameter, new Changed(parameter with { Index = j }))));
+            if (value is NullValue)
+            {
+                flow.Add(Null, parameter);
+            }
+        }
+
+        foreach (ParameterInfo optional in method.GetParameters().Where(one => one.ParameterType == typeof(Random)))
+        {
+            flow.Add(Optional, new Parameter(new Token(method), optional.Position + (method.IsStatic ? 0 : 1)));
         }
     }
 
@@ -176,9 +193,20 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
         object inputs = Join(values.Where(value => value is not Lambda));
         if (Hazard.In(call) is { } hazard && _statements.FindLast(one => one.Start <= _offset) is { } statement)
         {
-            hazard = hazard with { Place = statement.Place };
-            flow.Sources.Add(hazard);
-            flow.Add(hazard, inputs);
+            AddSource(hazard with { Place = statement.Place }, call, values, inputs);
+        }
+
+        if (call.Name is "get_HasValue")
+        {
+            flow.Add(Optional, result);
+        }
+
+        // A channel has two ends, which are different objects.
+        if (call.DeclaringType is { Namespace: "System.Threading.Channels", GenericTypeArguments: [var item] } end)
+        {
+            Field items = new((end.Namespace, item));
+            flow.Add(items, result);
+            Assign(items, inputs);
         }
 
         Type[] types = [.. call.IsStatic ? [] : new[] { call.DeclaringType! },
@@ -207,10 +235,41 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
         }
 
         int first = call.IsStatic ? 0 : 1;
-        IEnumerable<int> changed = call.GetParameters().Where(one => one.IsOut).Select(one => one.Position + first);
+        IEnumerable<int> changed = call.GetParameters().Where(one => one.IsOut || Hazard.Fills(call, one))
+            .Select(one => one.Position + first);
+        if (call is MethodInfo { ReturnType.Name: "Span`1" } && values is [var whole, ..])
+        {
+            flow.Add(result, whole);
+        }
+
         foreach (int i in ChangesItsObject(call) ? changed.Append(0) : changed)
         {
-            Assign(values[i], inputs);
+            Change(values[i], inputs);
+        }
+    }
+
+    private void AddSource(Hazard hazard, MethodBase call, object[] values, object inputs)
+    {
+        int offset = _offset;
+        flow.Add(hazard, inputs);
+        flow.Sources[hazard] = call.DeclaringType != typeof(Random) ? []
+            : _conditions.Where(one => _ways.ControlledBy(one.Offset).Contains(offset)).Select(one => one.Node);
+
+        // A timer's handler sets its variables at a moment that a replay does not repeat.
+        flow.Add(
+            hazard,
+            from lambda in values.OfType<Lambda>()
+            from one in BodiesOf(lambda.Method).SelectMany(MethodCode.MembersOf)
+            where one.IsAssignment
+            select MethodVariables.NodeOf(one.Member));
+    }
+
+    private void Change(object target, object value)
+    {
+        Assign(target, value);
+        if (target is Parameter parameter)
+        {
+            Assign(new Changed(parameter), value);
         }
     }
 
@@ -310,4 +369,6 @@ internal sealed class MethodFlow(ValueFlow flow, Token owner, MethodBase body)
 
         return joined;
     }
+
+    private sealed class NullValue;
 }

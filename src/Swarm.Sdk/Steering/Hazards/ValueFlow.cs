@@ -12,7 +12,7 @@ namespace Swarm.Sdk.Steering.Hazards;
 internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
 {
     private readonly Dictionary<object, List<IEnumerable<object>>> _edges = [];
-    private readonly Dictionary<Parameter, bool> _isReturned = [];
+    private readonly Dictionary<Parameter, HashSet<object>> _reached = [];
     private readonly Dictionary<Token, MethodBase> _included = [];
     private readonly Dictionary<object, Func<MethodBase, MethodBase?>> _callees = [];
     private readonly HashSet<(object Callee, IndirectCall Call)> _connected = [];
@@ -21,8 +21,14 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
     /// <summary>The node of all that shapes steps.</summary>
     internal static object Steps { get; } = new();
 
-    /// <summary>The values that a replay would not repeat.</summary>
-    internal HashSet<Hazard> Sources { get; } = [];
+    /// <summary>The source of the values that may be a seed or a generator, or else null.</summary>
+    internal static object Optional { get; } = new();
+
+    /// <summary>The source of the arguments that are null.</summary>
+    internal static object Null { get; } = new();
+
+    /// <summary>The values that a replay would not repeat, each random one with the conditions around it.</summary>
+    internal Dictionary<Hazard, IEnumerable<object>> Sources { get; } = [];
 
     /// <summary>The methods that the program runs itself.</summary>
     internal IEnumerable<MethodBase> Methods => _included.Values;
@@ -50,7 +56,7 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
         }
         while (ConnectCalls());
 
-        return Sources.Where(source => ReachOf(source).Contains(Steps));
+        return Sources.Keys.Where(source => ReachOf(source).Contains(Steps) && !IsUnusedFallback(Sources[source]));
     }
 
     internal bool IsOwn(MemberInfo member) => own.Contains(member.Module.Assembly);
@@ -76,17 +82,21 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
         _edges[from].Add(to);
     }
 
-    /// <summary>Whether the result of a method depends on one of its parameters.</summary>
-    internal bool IsReturned(Parameter parameter)
+    /// <summary>Whether the result of a method, or a change of an argument, depends on one of its parameters.</summary>
+    internal bool Reaches(Parameter parameter, object goal)
     {
         // A recursive call finds the first answer.
-        if (_isReturned.TryAdd(parameter, false))
+        if (_reached.TryAdd(parameter, []))
         {
-            _isReturned[parameter] = ReachOf(parameter).Contains(new Result(parameter.Method));
+            _reached[parameter] = [.. ReachOf(parameter).Where(node => node is Result or Changed)];
         }
 
-        return _isReturned[parameter];
+        return _reached[parameter].Contains(goal);
     }
+
+    // As in seed is null ? new Random() : new Random(seed.Value), where no caller leaves out the seed.
+    private bool IsUnusedFallback(IEnumerable<object> conditions) =>
+        conditions.Any(one => ReachOf(Optional).Contains(one) && !ReachOf(Null).Contains(one));
 
     // Returns whether there are new edges.
     private bool ConnectCalls()
@@ -100,7 +110,7 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
         ];
         found.RemoveAll(one => one.Method is null);
         found.ForEach(one => one.Call.Enter(one.Method!));
-        _isReturned.Clear();
+        _reached.Clear();
         return found.Count > 0;
     }
 
@@ -113,7 +123,7 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
         {
             bool isPassed = one.Node is Parameter || (one.IsPassed && one.Node is not Field);
             yield return one.Node;
-            if (seen.Add((one.Node, isPassed)) && !(isPassed && one.Node is Result))
+            if (seen.Add((one.Node, isPassed)) && !(isPassed && one.Node is Result or Changed))
             {
                 foreach (object next in _edges.GetValueOrDefault(one.Node, []).SelectMany(edges => edges))
                 {
@@ -145,6 +155,9 @@ internal sealed class ValueFlow(IReadOnlySet<Assembly> own)
     }
 
     internal sealed record Result(Token Method);
+
+    /// <summary>What a method puts into the collection that it gets as a parameter.</summary>
+    internal sealed record Changed(Parameter Parameter);
 
     /// <summary>A delegate, which carries the variables that it has captured.</summary>
     internal sealed record Lambda(MethodBase Method);
