@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Diagnostics;
+using System.Globalization;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Analysis.Statistics;
@@ -33,8 +35,9 @@ internal static class StopCommand
         Argument<string?> name = AgentArgument.Create();
         Option<double> grace = new("--grace")
         {
-            Description = "Seconds to let running activities finish",
+            Description = "Seconds to let running activities finish, or a duration such as 10m",
             DefaultValueFactory = _ => DefaultGrace.TotalSeconds,
+            CustomParser = ReadSeconds,
         };
         Option<bool> now = new("--now") { Description = "Stop immediately, with SIGKILL if necessary" };
         Option<bool> broker =
@@ -47,6 +50,19 @@ internal static class StopCommand
                 parsed.GetValue(now),
                 parsed.GetValue(broker)),
             RunAsync);
+    }
+
+    private static double ReadSeconds(ArgumentResult argument)
+    {
+        string text = argument.Tokens[0].Value;
+        double? seconds = double.TryParse(text, CultureInfo.InvariantCulture, out double number) ? number
+            : DurationParser.Read(text)?.TotalSeconds;
+        if (seconds is null)
+        {
+            argument.AddError($"Cannot read '{Printable.Of(text)}' as a number or a duration: use 600 or 10m.");
+        }
+
+        return seconds ?? 0;
     }
 
     internal static async Task<int> RunAsync(

@@ -64,12 +64,18 @@ internal static class CancelCommand
         }
 
         string again = $"  end it at once, without its clean-up: swarm campaign cancel {id}{context.AgentFlag}";
+        string line = await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);
         if (summary.Program != ProgramState.Absent)
         {
-            return ["Its started at-most-once steps, its clean-up and its hooks still run.", again];
+            // The swarm misses a program only after a minute.
+            return
+            [
+                "Its started at-most-once steps, its clean-up and its hooks still run.",
+                $"  if its program has just died, run it: {ResumeCommand.ToContinue(line, id)}",
+                again,
+            ];
         }
 
-        string line = await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);
         return
         [
             "Its program is not running, so its clean-up has not run.",
