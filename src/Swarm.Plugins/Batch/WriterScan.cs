@@ -16,7 +16,7 @@ internal static class WriterScan
     internal const string Exited = ".exited";
 
     /// <summary>
-    /// The suffix of the mark that a signal has ended the first process, and that the others have ended too. Its time
+    /// The suffix of the mark that all processes have ended after a signal, and none has asked to go on. Its time
     /// is that of the stop signal, or of the end after a warning.
     /// </summary>
     internal const string Stopped = ".stopped";
@@ -71,8 +71,10 @@ internal static class WriterScan
 
     /// <summary>The lines after the program.</summary>
     internal static string AtEnd(ActivityContext context) => context.Spec.Checkpoint is null ? "" : $$"""
-        if [ $code -le {{JobSignals.ExitCodeBase}} ]; then true >"$swarm_list{{Exited}}"
-        elif [ "$swarm_asked" ]; then cp -p "$swarm_list{{Signal}}" "$swarm_list{{Stopped}}"
+        if [ "$swarm_asked" ] && [ $code != {{JobSignals.CheckpointExitCode}} ]; then
+          [ $code -gt {{JobSignals.ExitCodeBase}} ] || true >"$swarm_list{{Handled}}"
+          cp -p "$swarm_list{{Signal}}" "$swarm_list{{Stopped}}"
+        elif [ $code -le {{JobSignals.ExitCodeBase}} ]; then true >"$swarm_list{{Exited}}"
         elif [ "$swarm_warned" ]; then swarm_mark_handled $swarm_warned; true >"$swarm_list{{Stopped}}"; fi 2>/dev/null
 
         """;

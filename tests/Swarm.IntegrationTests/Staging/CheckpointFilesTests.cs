@@ -94,6 +94,7 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
     [Theory]
     [InlineData("exec 3> s; echo half >&3")]
     [InlineData("trap '' TERM; exec 3> s; echo half >&3")]
+    [InlineData("exec 3> s; trap 'echo flushed >&3; exit 143' TERM")]
     public async Task A_file_whose_writer_was_killed_is_not_saved(string line)
     {
         RunOrder next = await InterruptAsync(line, "true");
@@ -107,6 +108,16 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
     public async Task A_log_and_a_file_that_a_handler_has_finished_are_saved(string line)
     {
         await _beta.Succeed(await InterruptAsync(line, "test $(cat s) = whole"));
+    }
+
+    [Fact]
+    public async Task A_program_that_is_stopped_in_a_write_continues_from_its_spare()
+    {
+        string digest = Digest.Of("whole\n"u8).ToString()[^16..];
+        string stored = $"until find '{_alpha.Root}' -name '*{digest}*' | grep -q .; do sleep 0.1; done";
+
+        await _beta.Succeed(await InterruptAsync(
+            $"echo whole > s; {stored}; exec 3> s; echo half >&3", "test $(cat s) = whole"));
     }
 
     [Fact]

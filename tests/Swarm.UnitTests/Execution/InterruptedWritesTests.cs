@@ -11,20 +11,22 @@ public sealed class InterruptedWritesTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    [Fact]
-    public void A_file_that_was_open_at_the_signal_is_unfinished_unless_it_was_written_since()
+    [Theory]
+    [InlineData(143, "state")]
+    [InlineData(0, "state")]
+    [InlineData(85)]
+    public void A_file_that_was_open_at_the_signal_is_unfinished_unless_the_program_asks_to_go_on(
+        int exitCode, params string[] unfinished)
     {
         Directory.CreateDirectory(Path.Combine(_root, Workspace.View));
         InterruptedWrites writes = new(_root);
-        using (File.Create(Path.Combine(_root, "killed")))
-        using (File.Create(Path.Combine(_root, "saved")))
+        using (File.Create(Path.Combine(_root, "state")))
         {
             writes.Terminate(_ => { }, () => { });
         }
 
-        File.SetLastWriteTimeUtc(Path.Combine(_root, "saved"), DateTime.UnixEpoch);
-        writes.Record();
+        writes.Record(exitCode);
 
-        Assert.Equal(["killed"], UnfinishedWrites.FindIn(_root));
+        Assert.Equal(unfinished, UnfinishedWrites.FindIn(_root));
     }
 }

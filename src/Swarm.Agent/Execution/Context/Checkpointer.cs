@@ -72,22 +72,18 @@ internal sealed class Checkpointer(
 
     /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
     /// <param name="fetch">Updates the workspace from another host, or returns false; null on this host.</param>
-    /// <param name="jobRunTime">How long a batch job has run; null for other attempts.</param>
+    /// <param name="runTime">How long the program has run; zero while it waits for its start.</param>
     internal async Task SavePeriodicallyAsync(
         CheckpointFiles files,
         Func<CancellationToken, Task<bool>>? fetch,
-        Func<TimeSpan>? jobRunTime,
+        Func<TimeSpan> runTime,
         Action report,
         CancellationToken cancellationToken)
     {
         while (true)
         {
             Task due = Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
-            if (fetch is not null && jobRunTime is not null)
-            {
-                await KeepSpareAsync(files, fetch, jobRunTime, due, cancellationToken);
-            }
-
+            await KeepSpareAsync(files, fetch, runTime, due, cancellationToken);
             await due;
             SavedCheckpoint? before = Latest;
             await SaveAsync(files, fetch, isLast: false, s_replicationTimeout, cancellationToken);
@@ -145,11 +141,11 @@ internal sealed class Checkpointer(
 
     private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;
 
-    // The last write of a batch job may be unfinished, and one that writes every second would always lose its work.
-    // The pauses grow, so that a spare lacks a tenth of the run, and a long job stores few of them.
+    // The last write may be unfinished, and a program that writes often would then lose its work in each attempt.
+    // The pauses grow, so that a spare lacks a tenth of the run, and a long run stores few of them.
     private async Task KeepSpareAsync(
         CheckpointFiles files,
-        Func<CancellationToken, Task<bool>> fetch,
+        Func<CancellationToken, Task<bool>>? fetch,
         Func<TimeSpan> runTime,
         Task due,
         CancellationToken cancellationToken)
@@ -159,7 +155,7 @@ internal sealed class Checkpointer(
         {
             try
             {
-                if (runTime() > TimeSpan.Zero && files.AreSmall() && await fetch(cancellationToken))
+                if (runTime() > TimeSpan.Zero && files.AreSmall() && (fetch is null || await fetch(cancellationToken)))
                 {
                     _spare = await files.SnapshotAsync(isLast: false, cancellationToken) ?? _spare;
                 }
@@ -192,7 +188,7 @@ internal sealed class Checkpointer(
                     || (await files.SnapshotAsync(isLast, cancellationToken) ?? (isLast ? _spare : null))
                         is not { } saved)
                 {
-                    problem = "the program was writing the files";
+                    problem = "the program was writing the files (write under another name, and rename)";
                     continue;
                 }
 

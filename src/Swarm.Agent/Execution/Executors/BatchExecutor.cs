@@ -52,7 +52,6 @@ internal sealed class BatchExecutor(AttemptScope attempt, PluginSession session)
         StagedAttempt staged = request.Staged;
         request = request with
         {
-            IsBatchJob = true,
             FetchCheckpoint = async token =>
             {
                 await RemoteWriters.AwaitScanAsync(staged.Workspace.Root, Services.Time, token);

@@ -15,9 +15,6 @@ internal sealed record PluginRequest(StagedAttempt Staged, ActivityContext Conte
     /// <summary>Whether large outputs are hashed while they grow.</summary>
     internal bool HashesEarly { get; init; }
 
-    /// <summary>Whether a batch system may end the program before Swarm can see what it is writing.</summary>
-    internal bool IsBatchJob { get; init; }
-
     /// <summary>Makes the workspace show the state of a checkpoint on another host; null on this host.</summary>
     internal Func<CancellationToken, Task<bool>>? FetchCheckpoint { get; init; }
 }

@@ -199,9 +199,7 @@ internal sealed class PluginSession
         Task? saving = _attempt.Checkpointer?.SavePeriodicallyAsync(
             _attempt.CheckpointFilesIn(staged.Workspace, staged.Inputs.Watch),
             request.FetchCheckpoint,
-            request.IsBatchJob
-                ? () => _progress.IsWaiting ? TimeSpan.Zero : _attempt.Services.Time.GetElapsedTime(_progress.Since)
-                : null,
+            () => _progress.IsWaiting ? TimeSpan.Zero : _attempt.Services.Time.GetElapsedTime(_progress.Since),
             _progress.Repeat,
             running.Token);
         Task? hashing = null;

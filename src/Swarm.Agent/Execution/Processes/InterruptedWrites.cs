@@ -1,5 +1,6 @@
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Processes;
 
@@ -8,7 +9,7 @@ namespace Swarm.Agent.Execution.Processes;
 internal sealed class InterruptedWrites(string? workspace)
 {
     private readonly HashSet<string> _killed = [];
-    private (string Name, long? WrittenNanos)[] _terminated = [];
+    private HashSet<string> _terminated = [];
 
     /// <summary>Notes the open files, and sends SIGTERM.</summary>
     /// <param name="signal">Sends a signal to all processes of the program.</param>
@@ -25,7 +26,7 @@ internal sealed class InterruptedWrites(string? workspace)
         signal(Libc.SignalStop);
         try
         {
-            _terminated = [.. FindOpen().Select(name => (name, WriteTimeOf(name)))];
+            _terminated = FindOpen();
             terminate();
         }
         finally
@@ -37,12 +38,11 @@ internal sealed class InterruptedWrites(string? workspace)
     /// <summary>Notes the files that are still open when the grace period is over.</summary>
     internal void BeforeKill() => _killed.UnionWith(FindOpen());
 
-    /// <summary>
-    /// Records the unfinished files. A writer that has handled SIGTERM has written to its file since.
-    /// </summary>
-    internal void Record()
+    /// <summary>Records the unfinished files.</summary>
+    /// <param name="exitCode">That of the program. A handler that only unwinds closes a half-written file too.</param>
+    internal void Record(int exitCode)
     {
-        _killed.UnionWith(from file in _terminated where WriteTimeOf(file.Name) == file.WrittenNanos select file.Name);
+        _killed.UnionWith(exitCode == JobSignals.CheckpointExitCode ? [] : _terminated);
         if (workspace is not null)
         {
             UnfinishedWrites.Record(workspace, _killed);
@@ -50,7 +50,4 @@ internal sealed class InterruptedWrites(string? workspace)
     }
 
     private HashSet<string> FindOpen() => workspace is null ? [] : UnfinishedWrites.OpenIn(workspace);
-
-    private long? WriteTimeOf(string name) =>
-        FileCalls.Stat(Path.Combine(workspace!, name), follow: false)?.WrittenNanos;
 }

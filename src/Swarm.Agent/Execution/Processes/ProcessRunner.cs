@@ -354,8 +354,7 @@ internal sealed partial class ProcessRunner(ExecutionOptions options, PidRegistr
         }
 
         child.Kill();
-        await child.Ended;
-        writes.Record();
+        writes.Record((await child.Ended).Code);
 
         bool HasLiveMember() => !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid);
     }

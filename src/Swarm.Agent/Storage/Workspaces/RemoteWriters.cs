@@ -54,10 +54,9 @@ internal static class RemoteWriters
     internal static bool WereKilled(string root, IReadOnlyDictionary<string, long> files) =>
         JobListsIn(root).Any(list =>
         {
-            // A process that has written since the signal has handled it.
             long? stopped = TimeOf(list + WriterScan.Stopped);
             long signal = stopped ?? TimeOf(list + WriterScan.Signal) ?? long.MaxValue;
-            if (NamesIn(list, root).Any(name => files.TryGetValue(name, out long written) && written <= signal))
+            if (NamesIn(list, root).Any(files.ContainsKey))
             {
                 return true;
             }
