@@ -30,6 +30,7 @@ nav:
       - authors/writing.md
       - authors/pipelines.md
       - authors/functions.md
+      - authors/python.md
       - authors/steering.md
       - authors/running.md
       - authors/debugging.md

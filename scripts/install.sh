@@ -41,7 +41,7 @@ DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules i
 DEFAULT="$DEFAULT nats-server shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time git debootstrap"
 TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
-TEST="$TEST openssl globus-gridftp-server-progs gfal2-util-scripts gfal2-plugin-file gfal2-plugin-gridftp"
+TEST="$TEST python3-numpy openssl globus-gridftp-server-progs gfal2-util-scripts gfal2-plugin-file gfal2-plugin-gridftp"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed python3-numpy etcd-server"
 

@@ -10,6 +10,12 @@ internal static class FunctionCalls
     /// <summary>The program of a call. The place where it runs replaces this word by its own runtime.</summary>
     internal const string Program = "swarm-call";
 
+    /// <summary>The last argument of a call of a Python function: the input that runs it.</summary>
+    internal const string PythonHost = $"{CallKey.CodeFolder}/swarm_call.py";
+
+    /// <summary>The variable with a folder that lasts as long as a warm Python host. It lets a call use one.</summary>
+    internal const string HostVariable = "SWARM_HOST";
+
     /// <summary>The argument that makes <c>swarm</c> on .NET a function host.</summary>
     internal const string Verb = "call-function";
 
@@ -21,7 +27,7 @@ internal static class FunctionCalls
 
     internal const string ArgumentsVariable = "SWARM_ARGUMENTS";
 
-    /// <summary>The variable with a digest of the assemblies.</summary>
+    /// <summary>The variable with a digest of the assemblies, or the lines that name a Python call's code.</summary>
     internal const string CodeVariable = "SWARM_CODE";
 
     /// <summary>The variable with the logged values that a call reads: lines of <c>BASE64 PATH</c>.</summary>
@@ -57,6 +63,9 @@ internal static class FunctionCalls
     /// <summary>Whether an activity calls a function of its campaign file, with whichever plugin.</summary>
     internal static bool IsCall(ActivitySpec activity) =>
         activity.Arguments is [Program, ..] && activity.Environment.ContainsKey(CallVariable);
+
+    /// <summary>Whether the words of a call are those of a Python function.</summary>
+    internal static bool IsPython(IReadOnlyList<string> words) => words is [Program, _, PythonHost];
 
     /// <summary>
     /// Lets a campaign's program or a warm host optimise a method only after 28,672 calls. Most of their code runs once

@@ -16,9 +16,10 @@ public sealed partial class Campaign
     /// <summary>Adds the activity that stands for a call, a map or a reduction.</summary>
     internal Activity AddCall(string name, CallDraft call)
     {
-        Activity activity = Add(new ActivityDraft(name, FunctionCalls.Plugin)
+        bool isPython = call.Python is not null;
+        Activity activity = Add(new ActivityDraft(name, isPython ? PythonStep.Plugin : FunctionCalls.Plugin)
         {
-            Arguments = [FunctionCalls.Program, call.Label],
+            Arguments = [FunctionCalls.Program, call.Label, .. isPython ? [FunctionCalls.PythonHost] : (string[])[]],
             Call = call,
         });
         if (call.Mode != CallMode.Map)

@@ -24,13 +24,14 @@ internal sealed record DebugProgram(
     {
         string name = $"'{Printable.Of(spec.Name, 60)}'";
         bool isFunction = FunctionCalls.IsCall(spec);
+        bool isPython = FunctionCalls.IsPython(spec.Arguments);
         if (PlainPrograms.GetRefusalReason(spec) is { } reason)
         {
             throw new FormatException(
                 $"{name} cannot be recreated: {reason}. Use 'swarm activity show' and 'swarm activity logs'.");
         }
 
-        if (waitsForDebugger && !isFunction)
+        if (waitsForDebugger && (!isFunction || isPython))
         {
             throw new FormatException($"{name} is not a C# function. Leave out --wait-for-debugger.");
         }
@@ -52,9 +53,13 @@ internal sealed record DebugProgram(
 
         string? shell = spec.Options.GetValueOrDefault(Placeholders.ShellOption);
         IReadOnlyList<string> words = shell is null ? spec.Arguments : [shell, "-c"];
-        if (isFunction)
+        if (isPython && spec.Plugin == "python")
         {
-            words = EnvironmentOptions.HasContainer(spec) ? BundledRuntime.Resolve(spec.Arguments)
+            words = [FunctionCalls.PythonHost];
+        }
+        else if (isFunction)
+        {
+            words = isPython || EnvironmentOptions.HasContainer(spec) ? BundledRuntime.Resolve(spec.Arguments)
                 : [.. SelfExecutable.ManagedPrefix(), FunctionCalls.Verb, spec.Arguments[1]];
         }
 

@@ -21,9 +21,10 @@ internal sealed class NewCode(ActivitySpec call)
     {
         string name = $"'{Printable.Of(attempt.Name, 60)}'";
         IReadOnlyList<string> words = File.Exists(line) ? [line] : ShellWords.Split(line);
-        if (!FunctionCalls.IsCall(attempt) || words is not [var path, ..] || !ProgramFile.Is(path))
+        bool isCSharp = FunctionCalls.IsCall(attempt) && !FunctionCalls.IsPython(attempt.Arguments);
+        if (!isCSharp || words is not [var path, ..] || !ProgramFile.Is(path))
         {
-            throw new FormatException(FunctionCalls.IsCall(attempt)
+            throw new FormatException(isCSharp
                 ? "--code needs the campaign's C# file, and after it any arguments: --code 'fit.cs --rate 2'."
                 : $"{name} is not a C# function. Leave out --code, and edit its script in the new folder.");
         }

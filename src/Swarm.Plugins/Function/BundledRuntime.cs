@@ -30,8 +30,10 @@ internal static class BundledRuntime
         && Command is not null ? new[] { s_folder, SharedRoot }.OfType<string>() : [];
 
     /// <summary>A command line with this runtime in place of <see cref="FunctionCalls.Program"/>.</summary>
+    /// <remarks>A Python function needs only the interpreter.</remarks>
     internal static IReadOnlyList<string> Resolve(IReadOnlyList<string> words) =>
-        words is [FunctionCalls.Program, ..] && Command is { } command ? [.. command, .. words.Skip(1)] : words;
+        FunctionCalls.IsPython(words) ? ["python3", "-u", FunctionCalls.PythonHost]
+        : words is [FunctionCalls.Program, ..] && Command is { } command ? [.. command, .. words.Skip(1)] : words;
 
     private static bool Has(string file) => File.Exists(Path.Combine(s_folder, file));
 }

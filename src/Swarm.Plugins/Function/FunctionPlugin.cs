@@ -65,8 +65,15 @@ internal sealed class FunctionPlugin : IActivityPlugin
             OutputPath = context.OutputLogPath,
             ErrorPath = context.ErrorLogPath,
         });
-        ProcessResult result = await context.Processes.RunAsync(
-            IsOfCampaign(context.Spec) ? call : OfPublished(call, context), cancellationToken);
+        call = IsOfCampaign(context.Spec) ? call : OfPublished(call, context);
+        return await RunAsync(context, call, cancellationToken);
+    }
+
+    /// <summary>Runs the process of a call in any language.</summary>
+    internal static async ValueTask<PluginOutcome> RunAsync(
+        ActivityContext context, ProcessSpec call, CancellationToken cancellationToken)
+    {
+        ProcessResult result = await context.Processes.RunAsync(call, cancellationToken);
         PluginOutcome outcome = ProcessOutcome.Describe(result, context.Spec.TimeLimit);
 
         // This spares a client a request for the log of each silent call.

@@ -17,7 +17,9 @@ internal sealed class PythonEnvironment
 
     /// <summary>The variable with the agent's configured conda program.</summary>
     internal const string CondaVariable = "SWARM_CONDA";
-    private const string Modules = "SWARM_MODULES";
+
+    /// <summary>The variable with the names of the modules to load.</summary>
+    internal const string ModulesVariable = "SWARM_MODULES";
     private const int MaxLength = 1000;
 
     // Only a login shell defines 'module'. The module names are passed in a variable, and the command as arguments.
@@ -25,7 +27,7 @@ internal sealed class PythonEnvironment
     private const string ModuleScript = $$"""
         unset "${!LC_@}"
         for swarm_kept in "${!SWARM_KEPT_@}"; do export "${swarm_kept#SWARM_KEPT_}=${!swarm_kept}"; done
-        module load ${{Modules}} && exec "$@"
+        module load ${{ModulesVariable}} && exec "$@"
         """;
 
     // A module or a container may provide the tool, so only the process itself can look for it. Conda and mamba 1
@@ -85,7 +87,7 @@ internal sealed class PythonEnvironment
         string program = OptionOf(spec, "python") ?? defaultInterpreter;
         if (OptionOf(spec, "module") is { } modules)
         {
-            variables[Modules] = modules.Replace(',', ' ');
+            variables[ModulesVariable] = modules.Replace(',', ' ');
             command.AddRange(["/bin/bash", "-lc", ModuleScript, "bash"]);
             foreach (string name in variables.Keys.Where(key => key is "LANG" or ['L', 'C', '_', ..]).ToArray())
             {

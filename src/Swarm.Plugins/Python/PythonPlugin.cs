@@ -1,9 +1,9 @@
 using Swarm.Model;
-using Swarm.Plugins.Shell;
+using Swarm.Plugins.Function;
 
 namespace Swarm.Plugins.Python;
 
-/// <summary>Runs a Python script, in the environment that the activity names.</summary>
+/// <summary>Runs a Python script or function, in the environment that the activity names.</summary>
 internal sealed class PythonPlugin : IActivityPlugin
 {
     private PluginSite? _site;
@@ -48,11 +48,29 @@ internal sealed class PythonPlugin : IActivityPlugin
     public bool SharesInputs(ActivitySpec activity) => true;
 
     /// <inheritdoc/>
-    public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
+    public ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        ProcessSpec run = context.WithStreams(
-            new PythonEnvironment(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit });
-        return ProcessOutcome.Describe(
-            await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
+        PythonEnvironment python = new(context);
+        ProcessSpec run = FunctionCalls.IsPython(context.Spec.Arguments)
+            ? WithCodeVersion(python.Run(FunctionCalls.PythonHost), context.Inputs) : python.Run(context.Arguments);
+        return FunctionPlugin.RunAsync(
+            context, context.WithStreams(run with { TimeLimit = context.Spec.TimeLimit }), cancellationToken);
+    }
+
+    // The variable selects the warm host, and a campaign that continues after an edit has other files of these names.
+    private static ProcessSpec WithCodeVersion(ProcessSpec call, IReadOnlyList<StagedInput> inputs)
+    {
+        string[] code = call.Environment.GetValueOrDefault(FunctionCalls.CodeVariable, "").Split('\n');
+        IEnumerable<string> versions =
+            from input in inputs
+            where $"{input.Ref}" is var name && (name.EndsWith(".py", StringComparison.Ordinal) || code.Contains(name))
+            select $"{input.Digest}";
+        return call with
+        {
+            Environment = new Dictionary<string, string>(call.Environment, StringComparer.Ordinal)
+            {
+                [FunctionCalls.CodeVariable] = string.Join('\n', code.Concat(versions)),
+            },
+        };
     }
 }

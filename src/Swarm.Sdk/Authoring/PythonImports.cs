@@ -42,6 +42,11 @@ internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList
     // Another .py file may be data, and its neighbours must not appear in the workspace.
     private static bool IsRunBy(ActivitySpec activity, string name)
     {
+        if (FunctionCalls.IsPython(activity.Arguments))
+        {
+            return activity.Arguments[1].Split(':')[0] is var file && (file == name || file == $"./{name}");
+        }
+
         string command = string.Join(' ', activity.Arguments.Concat(activity.Options.Values));
         return command.IndexOf("python", StringComparison.Ordinal) is >= 0 and int interpreter
             && command.IndexOf(name, interpreter, StringComparison.Ordinal) >= 0;

@@ -107,6 +107,12 @@ internal sealed class LocalPrograms(
             process = OnRuntime(process, host);
         }
 
+        if (process.Arguments is [.., FunctionCalls.PythonHost]
+            && _container is null && !IsSandboxed && setup.Layout.Mounts.Count == 0)
+        {
+            process = ForWarmHost(process, FunctionCalls.HostVariable, "");
+        }
+
         process = setup.Secrets.AddTo(process);
         ValueTask<ProcessResult> Run(ProcessSpec one) => RunInGroupAsync(one, cancellationToken);
         ProcessResult result =
@@ -138,17 +144,19 @@ internal sealed class LocalPrograms(
         }
     }
 
-    private ProcessSpec OnRuntime(ProcessSpec call, IReadOnlyList<string> host) => call with
+    // A kill would leave the sockets of .NET's diagnostics behind.
+    private ProcessSpec OnRuntime(ProcessSpec call, IReadOnlyList<string> host) => ForWarmHost(
+        call with { FileName = host[0], Arguments = [.. host.Skip(1), .. call.Arguments] },
+        "DOTNET_EnableDiagnostics",
+        call.Environment.GetValueOrDefault("DOTNET_EnableDiagnostics", "0"));
+
+    private ProcessSpec ForWarmHost(ProcessSpec call, string variable, string value) => call with
     {
-        FileName = host[0],
-        Arguments = [.. host.Skip(1), .. call.Arguments],
         Environment = new Dictionary<string, string>(call.Environment, StringComparer.Ordinal)
         {
             // It selects the warm host, so the activity's own value must not count.
             [WarmHosts.CampaignVariable] = Workspace.Order.Activity.Campaign.Text,
-
-            // A kill would leave their sockets behind.
-            ["DOTNET_EnableDiagnostics"] = call.Environment.GetValueOrDefault("DOTNET_EnableDiagnostics", "0"),
+            [variable] = value,
         },
     };
 

@@ -132,9 +132,17 @@ internal sealed class FunctionHost : IDisposable
 
     private async Task<ProcessResult> RunAsync(ProcessSpec host, UnixSocket input)
     {
-        using (input)
+        try
         {
             return await _runner.RunServerAsync(host, input.Descriptor, _started.SetResult, _stop.Token);
+        }
+        finally
+        {
+            input.Dispose();
+            if (host.Environment.GetValueOrDefault(FunctionCalls.HostVariable) is { } folder)
+            {
+                FolderRemoval.Remove(folder);
+            }
         }
     }
 

@@ -1,11 +1,13 @@
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Plugins;
 using Swarm.Plugins.Function;
+using Swarm.Plugins.Python;
 
 namespace Swarm.Agent.Execution.Processes;
 
 /// <summary>
-/// Keeps function hosts between calls, which spares each the start of .NET. A host serves only calls with the same
+/// Keeps function hosts between calls, which spares each the start of .NET or the imports of Python.
+/// A host serves only calls with the same
 /// campaign, code and variables.
 /// </summary>
 internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
@@ -32,8 +34,7 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
     internal async ValueTask<ProcessResult?> TryCallAsync(
         ProcessSpec call, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
     {
-        if (!call.Environment.ContainsKey(FunctionCalls.CallVariable) || BundledRuntime.Command is not { } command
-            || !call.Arguments.Prepend(call.FileName).Take(command.Count).SequenceEqual(command)
+        if (!call.Environment.ContainsKey(FunctionCalls.CallVariable) || CommandOf(call) is not { } command
             || confinement is not { MemoryBytes: 0, Cores.Count: 0, Grace: null }
             || call is not { InputPath: null, OutputFile: null, ErrorFile: null, FailurePatterns: [], Masked: [] }
             || FunctionHost.RequestOf(call.WorkingDirectory, call.Environment.Where(IsOfCall))
@@ -44,16 +45,9 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
 
         SortedDictionary<string, string> variables =
             new(call.Environment.Where(one => !IsOfCall(one)).ToDictionary(), StringComparer.Ordinal);
-        string key = string.Join('\0', variables);
-        FunctionCalls.OptimiseLate(variables!);
+        string key = string.Join('\0', variables.Select(one => $"{one}").Concat(command));
         MakeRoom(except: key);
-        FunctionHost host = Take(key) ?? new(runner, new ProcessSpec
-        {
-            FileName = command[0],
-            Arguments = [.. command.Skip(1), FunctionCalls.Serve],
-            WorkingDirectory = "/",
-            Environment = variables,
-        });
+        FunctionHost host = Take(key) ?? Start(command, call.WorkingDirectory, variables);
         try
         {
             return await host.CallAsync(request, call, confinement, writers, cancellationToken);
@@ -68,10 +62,40 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
     /// <param name="except">The key of those that the next program can use; null for none.</param>
     internal void MakeRoom(string? except = null) => EndWhere(one => one.Host.IsLarge && one.Key != except);
 
+    // A call that is wrapped in a sandbox or a container has neither of these forms.
+    private static IReadOnlyList<string>? CommandOf(ProcessSpec call)
+    {
+        string[] words = [call.FileName, .. call.Arguments];
+        return call.Environment.ContainsKey(FunctionCalls.HostVariable) ? words
+            : BundledRuntime.Command is { } host && words.Take(host.Count).SequenceEqual(host) ? host : null;
+    }
+
     // Native libraries read the other variables when they are loaded, so those are fixed at a host's start.
     private static bool IsOfCall(KeyValuePair<string, string> variable) =>
         variable.Key.StartsWith("SWARM_", StringComparison.Ordinal)
-        && variable.Key is not (CampaignVariable or FunctionCalls.CodeVariable);
+        && variable.Key is not (CampaignVariable or FunctionCalls.CodeVariable or FunctionCalls.HostVariable
+            or PythonEnvironment.ModulesVariable or PythonEnvironment.CondaVariable);
+
+    private FunctionHost Start(IReadOnlyList<string> command, string folder, SortedDictionary<string, string> variables)
+    {
+        bool isPython = variables.ContainsKey(FunctionCalls.HostVariable);
+        if (isPython)
+        {
+            variables[FunctionCalls.HostVariable] = Directory.CreateTempSubdirectory("swarm-python-").FullName;
+        }
+        else
+        {
+            FunctionCalls.OptimiseLate(variables!);
+        }
+
+        return new FunctionHost(runner, new ProcessSpec
+        {
+            FileName = command[0],
+            Arguments = [.. command.Skip(1), FunctionCalls.Serve],
+            WorkingDirectory = isPython ? folder : "/",
+            Environment = variables,
+        });
+    }
 
     private FunctionHost? Take(string key)
     {

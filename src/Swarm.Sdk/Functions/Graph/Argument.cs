@@ -37,6 +37,9 @@ internal sealed class Argument(Campaign scope) : ValueSink
 
     internal HashSet<Future> Futures => field ??= [];
 
+    /// <summary>The types that its JSON names, because they are not the declared ones.</summary>
+    internal HashSet<Type> Tagged => field ??= [];
+
     /// <summary>Knows the objects in the values of its call; null once they are all written.</summary>
     internal AliasFinder? Aliases { get; set; }
 
@@ -151,6 +154,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
     internal override string AddType(Type type)
     {
         AddAssemblies(type);
+        Tagged.Add(type);
         return base.AddType(type);
     }
 
@@ -206,6 +210,7 @@ internal sealed class Argument(Campaign scope) : ValueSink
     {
         StepFile output => Declare(output),
         FileInfo info => AddFile(new UserFile(info.FullName)),
+        PythonObject pickle => AddFile(new UserFile(pickle.Path)),
         UserFile user => Stage(user),
         Output output => Stage(output),
         _ => Stage((Input)file),

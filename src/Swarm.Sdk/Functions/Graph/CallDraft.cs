@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Python;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Graph;
@@ -9,7 +10,7 @@ namespace Swarm.Sdk.Functions.Graph;
 internal sealed class CallDraft
 {
     private readonly Campaign _scope;
-    private readonly Delegate _function;
+    private readonly Delegate? _function;
     private readonly Type[] _parameters;
     private readonly FileVersions _files = new();
     private CallItems? _items;
@@ -23,16 +24,29 @@ internal sealed class CallDraft
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
         ResultType = ValueContracts.ResultOf(signature, mode is CallMode.Call or CallMode.Map);
         Function = Describe();
-        Try(
-            "its result: ",
-            () => HasAttachments = ResultType != typeof(void) && ValueContracts.MayHaveAttachments(ResultType));
+        CheckResult();
+    }
+
+    private CallDraft(Campaign scope, CallMode mode, PythonCall python, Type[] parameters)
+    {
+        NestedSteps.RefuseInFunctionHost();
+        (_scope, Mode, Python, _parameters, ResultType) = (scope, mode, python, parameters, python.ResultType);
+        (FunctionType, Function) = (typeof(void), new(scope) { Files = _files, Aliases = new() });
+        CheckResult();
     }
 
     internal CallMode Mode { get; }
 
-    internal MethodInfo Method => _function.Method;
+    /// <summary>Its C# method; null for a Python function.</summary>
+    internal MethodInfo? Method => _function?.Method;
 
-    internal string Label => Closures.LabelOf(Method);
+    /// <summary>Its Python function; null for a C# one.</summary>
+    internal PythonCall? Python { get; }
+
+    /// <summary>What the Python host needs to know of it; null for a C# function.</summary>
+    internal JsonObject? PythonFields { get; private set; }
+
+    internal string Label => Python?.Label ?? Closures.LabelOf(Method!);
 
     /// <summary>The function's type at the step, which agrees with its futures. Its own may take base types.</summary>
     internal Type FunctionType { get; }
@@ -87,6 +101,23 @@ internal sealed class CallDraft
     /// <summary>Whether a result can have large arrays, files or aliases.</summary>
     internal bool HasAttachments { get; private set; }
 
+    internal static CallDraft OfPython(Campaign scope, PythonCall python)
+    {
+        CallDraft call = new(scope, CallMode.Call, python, [.. python.Values.Select(PythonCall.TypeOf)]);
+        call.Function.Source = Source.OfEach([]);
+        return call.WithArguments(python.Values).DescribePython(item: null);
+    }
+
+    /// <summary>A map. Its further arguments take the place of a C# function's captured variables.</summary>
+    internal static CallDraft OfPython(Campaign scope, PythonCall python, object items)
+    {
+        CallDraft call = new(scope, CallMode.Map, python, [PythonCall.ItemTypeOf(items)]);
+        Argument shared = call.Function;
+        call.Try("its arguments: ", () => shared.Source = shared.Fit(
+            Source.OfEach(python.Values.Select(value => SourceOf(shared, value, PythonCall.TypeOf(value))))));
+        return call.WithItems(items).DescribePython(call.ItemType);
+    }
+
     internal CallDraft WithArguments(object?[] values)
     {
         AliasFinder aliases = new(Function.Aliases);
@@ -101,7 +132,7 @@ internal sealed class CallDraft
         }
 
         Function.Aliases = null;
-        Listed = PathFinder.AddTo(_scope, [Function, .. Arguments], _files);
+        Listed = FindPaths([Function, .. Arguments]);
         return this;
     }
 
@@ -116,7 +147,7 @@ internal sealed class CallDraft
             _ => (new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]), null),
         });
         Function.Aliases = null;
-        Listed = PathFinder.AddTo(_scope, [Function, .. (_items as CallItems.Given)?.All ?? []], _files, _list);
+        Listed = FindPaths([Function, .. (_items as CallItems.Given)?.All ?? []]);
         if (_list is not null)
         {
             Function.AddSubtypesOf(_list.Call);
@@ -196,15 +227,29 @@ internal sealed class CallDraft
         item.Source = SourceOf(item, value, ItemType);
         item.Aliases = null;
         Function.Assemblies.UnionWith(item.Assemblies);
+        Function.Tagged.UnionWith(item.Tagged);
         return item;
     }
+
+    private NamedPath[] FindPaths(Argument[] values) => Python is null
+        ? PathFinder.AddTo(_scope, values, _files, _list) : PathFinder.AddFilesTo(values, _files);
+
+    private CallDraft DescribePython(Type? item)
+    {
+        Try("", () => PythonFields = Python!.Describe(item, Arguments.Append(Function).SelectMany(one => one.Tagged)));
+        return this;
+    }
+
+    private void CheckResult() => Try(
+        "its result: ",
+        () => HasAttachments = ResultType != typeof(void) && ValueContracts.MayHaveAttachments(ResultType));
 
     private Argument Describe()
     {
         Argument function = new(_scope) { Files = _files, Aliases = new() };
         Try("", () =>
         {
-            NestedSteps.Refuse(_function.Method);
+            NestedSteps.Refuse(_function!.Method);
             function.Source = function.Fit(function.SourceOf(_function, FunctionType));
         });
         return function;

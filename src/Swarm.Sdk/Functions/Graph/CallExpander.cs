@@ -272,6 +272,35 @@ internal sealed class CallExpander
         }
 
         Argument function = _call.Function;
+        if (_call.Mode == CallMode.Map)
+        {
+            _call.DeclareOutputs(activity, [function, .. arguments]);
+        }
+
+        // Only an input can be optional, so the join needs an output to read, even one that is never written.
+        if (_call.KeepsSurvivors && _call.ResultType == typeof(void))
+        {
+            activity.MayWrite($"./{ValueFiles.Value}");
+        }
+
+        if (_call.Python is { } python)
+        {
+            JsonObject call = _call.PythonFields!.DeepClone().AsObject();
+            (call["mode"], call["function"]) = ($"{mode}", function.Source.DeepClone());
+            _writer.WritePython(activity, python, call, function, arguments);
+        }
+        else
+        {
+            _writer.Write(activity, Describe(activity, mode, item), function, arguments);
+        }
+
+        _writer.Describe(activity, _call, arguments);
+        return activity;
+    }
+
+    private JsonObject Describe(Activity activity, CallMode mode, Type? item)
+    {
+        Argument function = _call.Function;
         JsonObject call = new()
         {
             ["mode"] = $"{mode}",
@@ -288,24 +317,11 @@ internal sealed class CallExpander
             call["item"] = function.NameOf(item);
         }
 
-        if (_call.Mode == CallMode.Map)
-        {
-            _call.DeclareOutputs(activity, [function, .. arguments]);
-        }
-
-        // Only an input can be optional, so the join needs an output to read, even one that is never written.
-        if (_call.KeepsSurvivors && _call.ResultType == typeof(void))
-        {
-            activity.MayWrite($"./{ValueFiles.Value}");
-        }
-
         if ((_call.HasAttachments || _call.ResultType == typeof(void)) && KeepsOnlyValue(activity.Draft))
         {
             call["scratch"] = true;
         }
 
-        _writer.Write(activity, call, function, arguments);
-        _writer.Describe(activity, _call, arguments);
-        return activity;
+        return call;
     }
 }

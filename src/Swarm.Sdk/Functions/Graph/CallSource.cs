@@ -14,9 +14,9 @@ internal sealed class CallSource
     /// <param name="secrets">The values of the campaign's secret parameters.</param>
     internal JsonObject Describe(CallDraft call, IReadOnlyList<Argument> arguments, string[] secrets)
     {
-        MethodInfo method = call.Method;
-        string[] names = call.Mode != CallMode.Call ? ["items"]
-            : [.. method.GetParameters().TakeLast(arguments.Count).Select(parameter => parameter.Name ?? "")];
+        MethodInfo? method = call.Method;
+        IEnumerable<string> all = call.Python?.Names ?? method!.GetParameters().Select(one => one.Name ?? "");
+        string[] names = call.Mode != CallMode.Call ? ["items"] : [.. all.TakeLast(arguments.Count)];
         IEnumerable<string> hidden =
             from secret in secrets
             let stored = Argument.TextOf(JsonValue.Create(secret))[1..^1]
@@ -26,8 +26,9 @@ internal sealed class CallSource
             select value.Name;
         return new JsonObject
         {
-            ["method"] = call.Label == method.Name ? $"{method.DeclaringType!.Name}.{method.Name}" : call.Label,
-            ["source"] = _places.GetValueOrDefault(method) ?? (_places[method] = SourceLines.PlaceOf(method)),
+            ["method"] = call.Label == method?.Name ? $"{method.DeclaringType!.Name}.{method.Name}" : call.Label,
+            ["source"] = method is null ? ""
+                : _places.GetValueOrDefault(method) ?? (_places[method] = SourceLines.PlaceOf(method)),
             ["names"] = ListOf(names),
             ["hidden"] = ListOf(hidden.Distinct()),
         };

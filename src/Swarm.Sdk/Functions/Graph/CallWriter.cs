@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Python;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Graph;
@@ -46,17 +47,8 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             call["statics"] = statics;
         }
 
-        Argument named = PathStager.Stage(activity, call, all);
-        string described = TextOf(call);
-        string given = TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())]));
-        activity.Env(FunctionCalls.CallVariable, described).Env(FunctionCalls.ArgumentsVariable, given)
-            .Reads(WithoutNested([.. all.Append(named).SelectMany(one => one.Inputs).Distinct()]));
+        (string described, string given, Argument named) = WriteValues(activity, call, all);
         (_zone ??= new()).AddTo(activity);
-        foreach (string item in all.SelectMany(one => one.Items))
-        {
-            activity.Env(ItemMentions.VariableOf(item), item);
-        }
-
         if (code is not null)
         {
             CallKey key = keys!.Next([described, given, _zone.RulesName], functions)
@@ -65,6 +57,17 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
                 .Env(CallKey.Variable, $"{key}");
             _warnings.Check(activity, keys.Reach, [described, given], named.Paths.Select(one => one.Text).ToHashSet());
         }
+    }
+
+    /// <summary>The same for a Python function. Its modules are inputs, so reuse compares their content.</summary>
+    internal void WritePython(
+        Activity activity, PythonCall python, JsonObject call, Argument function, IReadOnlyList<Argument> arguments)
+    {
+        Argument[] all = [function, .. arguments];
+        python.AddCode(activity);
+        (string described, string given, _) = WriteValues(activity, call, all);
+        CallKey key = new(CodeNode.DigestOf(new(described + given)).Short, PythonStep.Plugin, "");
+        activity.Env(CallKey.Variable, $"{key.WithOutside(_outside.Of(all.SelectMany(one => one.Paths)))}");
     }
 
     /// <summary>Adds what <c>activity show</c> and the dashboard say of a call that has been written.</summary>
@@ -76,6 +79,23 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
             string[] secrets = [.. activity.Campaign.Root.Parameters?.Secrets.Select(one => one.Value) ?? []];
             activity.Env(CallDetails.Variable, TextOf(_source.Describe(call, arguments, secrets)));
         }
+    }
+
+    // The first of the values is the function.
+    private static (string Call, string Arguments, Argument Named) WriteValues(
+        Activity activity, JsonObject call, Argument[] values)
+    {
+        Argument named = PathStager.Stage(activity, call, values);
+        string described = TextOf(call);
+        string given = TextOf(new JsonArray([.. values.Skip(1).Select(one => one.Source.DeepClone())]));
+        activity.Env(FunctionCalls.CallVariable, described).Env(FunctionCalls.ArgumentsVariable, given)
+            .Reads(WithoutNested([.. values.Append(named).SelectMany(one => one.Inputs).Distinct()]));
+        foreach (string item in values.SelectMany(one => one.Items))
+        {
+            activity.Env(ItemMentions.VariableOf(item), item);
+        }
+
+        return (described, given, named);
     }
 
     // Escaped, no text of the user's looks like a reference, a path of the agent or the item of a block.

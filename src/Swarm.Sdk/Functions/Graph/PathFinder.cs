@@ -51,13 +51,15 @@ internal sealed class PathFinder
         values[0].Paths.UnionWith(uses.SelectMany(use => use.Literals).SelectMany(finder.Find));
         values[0].Paths.UnionWith(uses.Where(use => use.ReadsByName).SelectMany(use => use.Patterns)
             .SelectMany(one => finder.Match(one.Start, one.Pattern)));
-        foreach (Argument value in values)
-        {
-            value.Paths.UnionWith(
-                ValueTexts.In(Argument.TextOf(value.Source), _ => MaxBundledBytes).SelectMany(finder.Find));
-        }
-
+        finder.AddNamedIn(values);
         return Array.Exists(uses, use => use.Lists) ? [.. values.SelectMany(one => one.Paths).Union(listed)] : listed;
+    }
+
+    /// <summary>The same for code that Swarm cannot read, which may open any file that an argument names.</summary>
+    internal static NamedPath[] AddFilesTo(Argument[] values, FileVersions versions)
+    {
+        new PathFinder([], versions, null).AddNamedIn(values);
+        return [];
     }
 
     private static IEnumerable<string> EntriesOf(string folder) => !Directory.Exists(folder) ? []
@@ -70,6 +72,14 @@ internal sealed class PathFinder
         string name = string.Join('/', path.Split('/').Where(part => part is not ("" or ".")));
         return path is ['/', ..] ? (name != "" && OutsidePaths.MayBeData($"/{name}") ? $"/{name}" : null)
             : RefPath.IsPlain(name) && !name.StartsWith(".swarm", StringComparison.Ordinal) ? name : null;
+    }
+
+    private void AddNamedIn(Argument[] values)
+    {
+        foreach (Argument value in values)
+        {
+            value.Paths.UnionWith(ValueTexts.In(Argument.TextOf(value.Source), _ => MaxBundledBytes).SelectMany(Find));
+        }
     }
 
     private IEnumerable<NamedPath> Find(string text) => text.Length > MaxPathLength || text.Contains('\0') ? []

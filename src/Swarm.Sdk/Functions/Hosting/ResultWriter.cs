@@ -62,6 +62,7 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         {
             FileInfo info => info.FullName,
             UserFile user => user.Path,
+            PythonObject pickle => pickle.Path,
             Output output => output.Path,
             StepFile written => written.Path,
             _ => ((Input)file).Path,

@@ -4,7 +4,7 @@ namespace Swarm.Sdk.Functions.Values;
 internal static class FileConverter
 {
     internal static IReadOnlyList<Type> Types { get; } =
-        [typeof(FileInfo), typeof(UserFile), typeof(Output), typeof(Input), typeof(StepFile)];
+        [typeof(FileInfo), typeof(UserFile), typeof(Output), typeof(Input), typeof(StepFile), typeof(PythonObject)];
 
     /// <summary>The path of a file that a function has got.</summary>
     /// <exception cref="SwarmException">The file was named elsewhere, so nothing has staged it.</exception>
@@ -20,6 +20,7 @@ internal static class FileConverter
         reader.OnFile?.Invoke(path, type);
         return type == typeof(FileInfo) ? new FileInfo(path)
             : type == typeof(UserFile) ? new UserFile(path) { IsStaged = true }
+            : type == typeof(PythonObject) ? new PythonObject(path)
             : type == typeof(Output) ? Output.At(path)
             : type == typeof(StepFile) ? StepFile.At(path)
             : (object)new Input(path) { StagedPath = path };

@@ -34,6 +34,9 @@ internal static class NpyFile
     /// <summary>Whether a type is an array of numbers, of any rank.</summary>
     internal static bool Handles(Type type) => type.IsArray && s_types.ContainsKey(type.GetElementType()!);
 
+    /// <summary>NumPy's name for a type of number; null for any other type.</summary>
+    internal static string? CodeOf(Type type) => s_types.GetValueOrDefault(type);
+
     /// <summary>Passes the file's content on in pieces.</summary>
     internal static void Write(Array array, Action<ReadOnlySpan<byte>> append)
     {

@@ -49,7 +49,7 @@ internal sealed class Recipe
     /// <summary>Whether building it compares objects, which must therefore be complete.</summary>
     internal bool ComparesObjects => _comparer is not null && Shape.Of(Compared).Kind != ShapeKind.Scalar;
 
-    private bool IsDictionary => Type.GenericTypeArguments.Length == 2 && Type.Name != "PriorityQueue`2";
+    internal bool IsDictionary => Type.GenericTypeArguments.Length == 2 && Type.Name != "PriorityQueue`2";
 
     private Type Compared => _comparer!.PropertyType.GenericTypeArguments[0];
 
