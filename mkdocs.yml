@@ -31,6 +31,7 @@ nav:
       - authors/pipelines.md
       - authors/functions.md
       - authors/python.md
+      - authors/services.md
       - authors/steering.md
       - authors/running.md
       - authors/debugging.md

@@ -157,6 +157,9 @@ public sealed record ActivitySpec
     /// <summary>The instrument that it needs for itself; null for none.</summary>
     internal InstrumentUse? Instrument { get; init; }
 
+    /// <summary>The service that it is or calls; null for none.</summary>
+    internal ServiceUse? Service { get; init; }
+
     /// <summary>Whether it is never delegated to another site.</summary>
     public bool StaysAtSite { get; init; }
 
@@ -205,6 +208,10 @@ public sealed record ActivitySpec
 
     /// <summary>If it runs its campaign's program, what that may add; else null.</summary>
     internal ProgramBounds? Steers { get; init; }
+
+    /// <summary>Whether an interruption costs little, so that a draining agent does not wait for it.</summary>
+    internal bool CanContinueElsewhere => Checkpoint is not null || Steers is not null
+        || Service is { IsHost: true, Recovery: not ServiceRecovery.None };
 
     /// <summary>What it keeps from others while it runs. A program only waits for steps, which may need all.</summary>
     internal Resources HeldResources => Steers is null ? Resources : new(0);

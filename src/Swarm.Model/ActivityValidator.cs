@@ -81,7 +81,7 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
     private void CheckNumbers()
     {
         Resources needs = activity.Resources;
-        if (needs.MilliCores <= 0 || needs.MemoryBytes < 0 || needs.Gpus < 0)
+        if (needs.MilliCores < (activity.Service is null ? 1 : 0) || needs.MemoryBytes < 0 || needs.Gpus < 0)
         {
             Add(
                 $"it needs {needs.Cores} cores, {needs.MemoryBytes} bytes and {needs.Gpus} GPUs",

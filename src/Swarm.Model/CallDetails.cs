@@ -89,6 +89,7 @@ internal sealed record CallDetails(string Method, string Source, IReadOnlyList<s
     {
         { Name: "json" or "graph" } => ValueOf(source.GetProperty("json")),
         { Name: "result" or "folder", Value: var path } => $"the value of '{ActivityOf($"{path}")}'",
+        { Name: "service", Value: var name } => $"the service '{name}'",
         { Name: "each", Value: var items } => $"[{string.Join(", ", items.EnumerateArray().Select(TextOf))}]",
         { Name: "lists", Value: var lists } => RangeOf(
             [.. lists.EnumerateArray().Select(one => $"'{ActivityOf($"{one.EnumerateObject().First().Value}")}'")],

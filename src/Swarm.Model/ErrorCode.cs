@@ -51,6 +51,9 @@ public enum ErrorCode
     /// <summary>The activity would have to start again, but it starts at most once.</summary>
     AlreadyStarted = 112,
 
+    /// <summary>The service that the activity calls has lost its state.</summary>
+    ServiceLost = 113,
+
     /// <summary>The program exited with a nonzero code.</summary>
     ExitCode = 200,
 

@@ -8,6 +8,9 @@ namespace Swarm.Model;
 internal static class KeptData
 {
     private const string TransferPlugin = "transfer";
+
+    // Stands for what a call leaves in its service, which the release of the call's outputs does not cover.
+    private const string ServiceState = ServiceUse.Socket;
     private const int MaxCopyPaths = 256;
 
     /// <summary>Why an activity may not go to another site; null if no mark leads to it.</summary>
@@ -133,7 +136,8 @@ internal static class KeptData
         generator.Expansion!.Kind is ExpansionKind.Condition or ExpansionKind.Loop ? [] : ReferencesOf(generator);
 
     private static IEnumerable<DataRef> CarriedBy(CampaignGraph graph, ActivitySpec activity) =>
-        ReferencesOf(activity).Concat(GeneratorsOf(graph, activity).SelectMany(ItemSourcesOf));
+        ReferencesOf(activity).Concat(GeneratorsOf(graph, activity).SelectMany(ItemSourcesOf))
+            .Concat(activity.Service?.Sources.Select(name => new DataRef.Output(name, ServiceState)) ?? []);
 
     private static IEnumerable<DataRef> ReferencesOf(ActivitySpec activity) =>
         activity.Inputs.SelectMany(input => input.Mirrors.Prepend<DataRef>(input.Ref));
@@ -174,7 +178,8 @@ internal static class KeptData
                     yield return new DataRef.Output(generator.Expansion!.Join, "");
                 }
 
-                same = SourcesOf(graph, producer).SelectMany(input => AsReadHere(graph, input));
+                same = (output.Path == ServiceState ? CarriedBy(graph, producer) : SourcesOf(graph, producer))
+                    .SelectMany(input => AsReadHere(graph, input));
             }
 
             foreach (DataRef other in same.Where(seen.Add))

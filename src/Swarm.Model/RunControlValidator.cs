@@ -41,6 +41,11 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
             Add($"'{Printable.Of(use.Name, 60)}' is no name of an instrument", $"use {InstrumentUse.NameRule}");
         }
 
+        foreach ((string What, string Remedy) problem in ServiceValidator.ProblemsOf(activity))
+        {
+            Add(problem.What, problem.Remedy);
+        }
+
         if (RequestSizer.FindObstacle(activity) is var (what, remedy))
         {
             Add($"it is sized automatically, but {what}", remedy);

@@ -85,6 +85,9 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         RunsEachTime = wire.RunsEachTime,
         IsCleanUp = wire.CleanUp,
         Instrument = wire.Instrument.Length == 0 ? null : new(_strings.Get(wire.Instrument), (HoldChange)wire.Hold),
+        Service = wire.Service.Length == 0 ? null : new(
+            _strings.Get(wire.Service), (ServiceRole)wire.ServiceRole, (ServiceRecovery)wire.ServiceRecovery,
+            wire.ServicePrevious),
         Awaited = wire.Awaited.Count == 0
             ? Array.Empty<AwaitedStep>()
             : [.. wire.Awaited.Select(one => new AwaitedStep(one.Activity, one.ForEffect))],

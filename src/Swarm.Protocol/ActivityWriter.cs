@@ -64,6 +64,10 @@ internal static class ActivityWriter
             CleanUp = activity.IsCleanUp,
             Instrument = activity.Instrument?.Name ?? "",
             Hold = (int)(activity.Instrument?.Hold ?? HoldChange.None),
+            Service = activity.Service?.Name ?? "",
+            ServiceRole = (int)(activity.Service?.Role ?? 0),
+            ServiceRecovery = (int)(activity.Service?.Recovery ?? 0),
+            ServicePrevious = activity.Service?.Previous ?? "",
             Steers = ExpansionCodec.Write(activity.Steers),
             Unsigned = activity.IsUnsigned,
         };

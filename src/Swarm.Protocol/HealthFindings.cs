@@ -21,8 +21,9 @@ internal static class HealthFindings
     internal const string Work = "work";
     internal const string Lost = "lost";
 
-    // It has only notes, and so no gauge.
+    // These have only notes, and so no gauge.
     internal const string Instrument = "instrument";
+    internal const string Service = "service";
 
     // These need the other members' answers, so they are not among the checks that have a gauge.
     internal const string Clock = "clock";

@@ -13,6 +13,12 @@ public sealed partial class Campaign
     /// <summary>How many activities the calls of one of its maps may share; see <see cref="MapWidth"/>.</summary>
     internal int MapActivities { get; set; } = Batches.MaxActivities;
 
+    /// <summary>
+    /// Begins a service, an object that stays alive between steps: <c>campaign.Service("brain").Python(…)</c>.
+    /// </summary>
+    /// <inheritdoc cref="Step" path="/param"/>
+    public ServiceBuilder Service(string step, params object[] keys) => new(Step(step, keys));
+
     /// <summary>Adds the activity that stands for a call, a map or a reduction.</summary>
     internal Activity AddCall(string name, CallDraft call)
     {

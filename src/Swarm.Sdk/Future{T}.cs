@@ -72,6 +72,19 @@ public sealed class Future<T> : Future, IFuture<T>
     /// <inheritdoc cref="Activity.Uses"/>
     public Future<T> Uses(string instrument) => Configure(activity => activity.Uses(instrument));
 
+    /// <summary>Declares that this call leaves its service as it is, so that a replay can leave it out.</summary>
+    /// <exception cref="InvalidOperationException">It is no call of a service, or has been sent.</exception>
+    public Future<T> ReadOnly()
+    {
+        if (Activity.Draft is not { SentAs: null, Service: { } call })
+        {
+            throw new InvalidOperationException("ReadOnly() is for a call of a service that no await has sent yet.");
+        }
+
+        call.Role = ServiceRole.Read;
+        return this;
+    }
+
     /// <inheritdoc cref="Activity.ReleaseFromSite"/>
     public Future<T> ReleaseFromSite() => Configure(activity => activity.ReleaseFromSite());
 

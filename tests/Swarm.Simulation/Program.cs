@@ -39,6 +39,7 @@ using Swarm.Simulation.Sites;
 //   approvals                                                                  after a resume, and after a loss
 //   starts                                                                     at most once, and pauses
 //   instruments                                                                holds, and the cores of a loop
+//   services                                                                   the calls of services
 //   safe-stops                                                                 a stopped program, and its past
 //   stops                                                                      a limit on failures
 //   programs                                                                   a program in the swarm, and its host
@@ -69,6 +70,7 @@ try
         ["starts"] => StartCommand.RunAll(Console.WriteLine),
         ["stops"] => StopCommand.Run(Console.WriteLine),
         ["programs"] => ProgramCommand.RunAll(Console.WriteLine),
+        ["services"] => ServiceCommand.RunAll(Console.WriteLine),
         ["instruments"] => InstrumentCommand.RunAll(Console.WriteLine),
         ["safe-stops"] => SafeStopCommand.RunAll(Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),

@@ -432,6 +432,7 @@ internal static class AgentComponents
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
             CheckGenerated = (owner, activities, token) =>
                 GeneratedWorkCheck.RunAsync(reader, owner, activities, token),
+            QueryServices = (query, token) => reader.QueryAsync((core, _) => query(core.Queries.Services), token),
             HasUntriedAgent = (activity, token) =>
                 reader.QueryAsync((core, _) => core.Queries.HasUntriedMember(activity, options.Id), token),
             HiddenPaths =

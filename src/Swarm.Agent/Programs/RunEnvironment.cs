@@ -196,7 +196,8 @@ internal sealed class RunEnvironment
         }
 
         // The libraries' own variables override OMP_NUM_THREADS, so an explicit OMP_NUM_THREADS replaces them all.
-        if (spec.Resources != Resources.OneCore && !variables.ContainsKey(ThreadVariables.OpenMp))
+        if (spec.Resources != Resources.OneCore && spec.Resources.MilliCores > 0
+            && !variables.ContainsKey(ThreadVariables.OpenMp))
         {
             string threads = threadCount.ToString(CultureInfo.InvariantCulture);
             foreach (string name in ThreadVariables.All)

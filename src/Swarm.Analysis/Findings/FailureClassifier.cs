@@ -31,6 +31,7 @@ internal static class FailureClassifier
             (ErrorCode.DiskFull, _) => FailureRule.DiskFull,
             (ErrorCode.WaitExpired, _) => FailureRule.WaitExpired,
             (ErrorCode.AlreadyStarted, _) => FailureRule.AlreadyStarted,
+            (ErrorCode.ServiceLost, _) => FailureRule.ServiceLost,
             (ErrorCode.OutputMissing, _) => FailureRule.MissingOutput,
             (ErrorCode.CampaignInvalid, _) => FailureRule.NotGenerated,
             (ErrorCode.OutputRejected, _) => FailureRule.RejectedOutput,

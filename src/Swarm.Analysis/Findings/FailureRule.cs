@@ -183,6 +183,10 @@ internal sealed record FailureRule(
         "already-started", "it starts at most once, and would have to start again",
         "If another start is safe, name it in 'swarm campaign retry' or --rerun", FaultOrigin.Swarm);
 
+    internal static readonly FailureRule ServiceLost = new(
+        "service-lost", "its service has lost its state",
+        "See why the service has ended; one that is Replayable() or Stateless() starts again", FaultOrigin.Swarm);
+
     internal static readonly FailureRule WaitExpired = new(
         "wait-expired", "an outage lasted longer than its wait",
         "Bring back what it waited for; .WaitsUpTo(…) allows a longer wait", FaultOrigin.Swarm);

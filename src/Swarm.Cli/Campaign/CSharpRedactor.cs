@@ -23,7 +23,7 @@ internal sealed partial class CSharpRedactor
         "Approval", "Bash", "DispatchAsync", "Equals", "Expand", "ForEachFile", "ForEachLine", "Noop", "OutputOf",
         "Parameter", "Plugin", "Python", "ReadSheet", "Run", "Step", "ToString", "ToSubCampaign", "Transfer", "Webhook",
         "Secret", "Out", "Result", "Log", "Reads", "Writes", "Saves", "GetEnvironmentVariable", "ReadAllText",
-        "ReadAllTextAsync", "Combine", "HasChanged", "SetUpAsync", "HoldAsync", "Uses",
+        "ReadAllTextAsync", "Combine", "HasChanged", "SetUpAsync", "HoldAsync", "Uses", "Service",
     ];
 
     // The end of a string that a value is appended to: "--password " or "TOKEN=". Only a secret's name matters.

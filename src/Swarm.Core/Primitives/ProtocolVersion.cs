@@ -226,6 +226,9 @@ public static class ProtocolVersion
     /// <summary>One campaign has an instrument at a time, and an agent keeps the cores of a loop.</summary>
     public const int Instruments = 25;
 
+    /// <summary>The calls of a service go to its holder, in order and without an auction.</summary>
+    public const int Services = 25;
+
     /// <summary>Workers also run Snakemake, CWL, Dask and Parsl.</summary>
     public const int WorkerEngines = 25;
 

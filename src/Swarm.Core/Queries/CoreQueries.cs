@@ -63,6 +63,9 @@ public sealed partial class CoreQueries
     /// <summary>The work that makes no progress.</summary>
     public StallQueries Stalls => new(_state, this);
 
+    /// <summary>The services.</summary>
+    public ServiceQueries Services => new(_state.Ledger);
+
     /// <summary>Who has the instruments.</summary>
     public InstrumentQueries Instruments => new(_state.Ledger);
 

@@ -79,7 +79,7 @@ internal sealed partial class ReplicatedState
 
         if (!from.IsAtEnd)
         {
-            from.Tagged((1, () => Ledger.Instruments.Load(from)));
+            from.Tagged((1, () => Ledger.Instruments.Load(from)), (2, () => Ledger.Services.Load(from)));
         }
 
         from.End();
@@ -143,12 +143,15 @@ internal sealed partial class ReplicatedState
             Ledger.Archive.Pins.Save(to);
         }
 
-        Copies.Save(to, isLast: Ledger.Instruments.All.Count == 0);
+        (bool hasInstruments, bool hasServices) = (Ledger.Instruments.All.Count > 0, Ledger.Services.Hosts.Count > 0);
+        Copies.Save(to, isLast: !hasInstruments && !hasServices);
 
         // Under protocol 24 the state ends here.
-        if (Ledger.Instruments.All.Count > 0)
+        if (hasInstruments || hasServices)
         {
-            to.AddTagged((1, true, () => Ledger.Instruments.Save(to)));
+            to.AddTagged(
+                (1, hasInstruments, () => Ledger.Instruments.Save(to)),
+                (2, hasServices, () => Ledger.Services.Save(to)));
         }
 
         return new StateImage(

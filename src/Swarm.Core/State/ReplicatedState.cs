@@ -279,6 +279,8 @@ internal sealed partial class ReplicatedState
                 EndCampaigns(settled, result);
                 settled = result.Changes.Count;
                 Ledger.Instruments.Settle(BrokerMicros, result);
+                Ledger.Services.Settle(result);
+                Ledger.AssignChecks(result);
             }
             while (settled < result.Changes.Count);
         }

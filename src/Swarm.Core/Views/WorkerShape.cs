@@ -22,7 +22,8 @@ public sealed record WorkerShape(string Group, Resources Resources)
 
     /// <summary>Whether an activity's plugin only starts programs, which a worker can do for it.</summary>
     public static bool IsProgram(ActivitySpec activity) => IsEngine(activity)
-        || activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null, Steers: null };
+        || activity is { Plugin: "shell" or "python" or "function" or "map", Expansion: null, Steers: null }
+            and { Service: not { IsCall: true } };
 
     /// <summary>Whether it is a workflow that runs on one node. The client of another Dask cluster is not.</summary>
     internal static bool IsEngine(ActivitySpec activity) => EngineProjects.IsEngine(activity.Plugin)
@@ -53,6 +54,7 @@ public sealed record WorkerShape(string Group, Resources Resources)
 
     private string? BrokenTerm(CampaignOwner? owner, ActivitySpec activity) =>
         !IsProgram(activity) ? "run only programs, functions, task arrays and workflow engines"
+        : activity.Service is not null ? "run no services"
         : activity.Placement.Group is { } named && named != Group ? "are not the group that it names"
         : Owner.Length > 0 && owner is not null && owner.Name != Owner ? "are for another owner"
         : !GetsKeptData && activity.StaysAtSite ? "get no data that stays at the site, unless 'keptData' allows it"

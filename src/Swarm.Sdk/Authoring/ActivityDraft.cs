@@ -108,6 +108,9 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal InstrumentUse? Instrument { get; set; }
 
+    /// <summary>What it is to a service; null for nothing.</summary>
+    internal ServiceDraft.Part? Service { get; set; }
+
     internal Pause? Pause { get; init; }
 
     /// <summary>Whether <see cref="Campaign.Webhook"/> added it.</summary>

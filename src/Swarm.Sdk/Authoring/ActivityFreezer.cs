@@ -68,6 +68,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             StartsOnce = _draft.StartsOnce,
             RunsEachTime = _draft.RunsEachTime,
             Instrument = _draft.Instrument,
+            Service = _draft.Service?.Use,
             Pause = _draft.Pause,
             Step = _draft.Step,
         };

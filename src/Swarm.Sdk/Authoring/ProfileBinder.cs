@@ -91,12 +91,24 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
     private void Apply(StepProfile entry, Activity activity, string step)
     {
         ActivityDraft draft = activity.Draft;
+        bool isWildcard = entry.Pattern.AsSpan().ContainsAny('*', '?');
+        if (draft.Service is { } part && isWildcard)
+        {
+            // Limits and places that are meant for all programs would end a service, or be refused.
+            if (part.Role == ServiceRole.Host)
+            {
+                ApplyEnvironment(entry, activity);
+            }
+
+            return;
+        }
+
         NeedsDraft needs = draft.Needs;
         draft.Needs = new(entry.Cores ?? needs.Cores, entry.Memory ?? needs.Memory, entry.Gpus ?? needs.Gpus);
         draft.TimeLimit = entry.Time ?? draft.TimeLimit;
         if (entry.Automatic is { } automatic)
         {
-            (draft.Automatic, draft.IsAutomaticOptional) = (automatic, entry.Pattern.AsSpan().ContainsAny('*', '?'));
+            (draft.Automatic, draft.IsAutomaticOptional) = (automatic, isWildcard);
         }
 
         draft.Lease = entry.Lease ?? draft.Lease;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Values;
 using Swarm.Sdk.Steering.Hazards;
 
 namespace Swarm.Sdk.Steering;
@@ -19,7 +20,8 @@ internal static class CleanUpScan
         .Any(one => one.Member is { Name: nameof(Campaign.SetUpAsync) } call && call.DeclaringType == typeof(Campaign));
 
     private static IEnumerable<MethodInfo> Methods =>
-        Assembly.GetEntryAssembly()?.GetTypes().SelectMany(type => type.GetMethods(Closures.OwnMembers)) ?? [];
+        (Assembly.GetEntryAssembly() is { } program ? BuildFolder.OwnAssembliesOf(program) : [])
+            .SelectMany(TypeNames.TypesIn).SelectMany(type => type.GetMethods(Closures.OwnMembers));
 
     // The compiler turns a 'finally' that awaits into a clause that catches everything, and puts another such clause
     // around the whole of an async method.

@@ -199,6 +199,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
         string? wrong = change.State switch
         {
             _ when SiteChecker.Judges(entry.Event, change) => null,
+            _ when IsRuledByService(activity, lifecycle, change) => OnServiceChange(activity, lifecycle, change),
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
             ActivityState.Created when change.Code == ErrorCode.None && RemakesInputOf(entry, activity) => null,
             ActivityState.Created when change.Code == ErrorCode.None && _unreplaced.Any(one =>

@@ -30,6 +30,11 @@ internal static class CampaignPreconditions
             throw NeedsUpgrade(reading, "an instrument");
         }
 
+        if (reading.Protocol < ProtocolVersion.Services && graph.Latest.Any(activity => activity.Service is not null))
+        {
+            throw NeedsUpgrade(reading, "a service");
+        }
+
         if (reading.Protocol < ProtocolVersion.SeenResults
             && (graph.Settings.Continues is not null || graph.Latest.Any(activity => activity
                 is not { Horizon: 0, Awaited.Count: 0, RunsEachTime: false, IsCleanUp: false })))

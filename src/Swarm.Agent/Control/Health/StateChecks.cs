@@ -124,6 +124,14 @@ internal static class StateChecks
             Printable.Of(first.Remedy, MaxLength))
         select new V1.HealthFinding(finding) { CampaignId = first.First.Campaign.Text };
 
+    /// <summary>A note for each service that is running.</summary>
+    internal static V1.HealthFinding[] Of(ServiceQueries services) =>
+    [
+        .. from one in services.Running
+           let remedy = $"it ends with its campaign: 'swarm campaign show {one.Activity.Campaign}'"
+           select Problem(Service, $"{one.Activity}", one.Text, remedy).AsNote(),
+    ];
+
     /// <summary>A note for each instrument that a campaign has.</summary>
     internal static V1.HealthFinding[] Of(InstrumentQueries instruments) =>
     [

@@ -95,7 +95,9 @@ internal sealed class SwarmHealth(
                 .ToArray(),
             cancellationToken);
         V1.HealthFinding[] instruments = await reader.QueryAsync(
-            (core, _) => StateChecks.Of(core.Queries.Instruments), cancellationToken);
+            (core, _) => (V1.HealthFinding[])
+                [.. StateChecks.Of(core.Queries.Instruments), .. StateChecks.Of(core.Queries.Services)],
+            cancellationToken);
         string self = identity.Self.Text;
         V1.NetworkPaths network = PathReports.Merge(own.Network, others.Network);
         V1.HealthFinding?[] findings =

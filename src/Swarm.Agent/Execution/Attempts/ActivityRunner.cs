@@ -17,6 +17,7 @@ using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using Swarm.Plugins;
 
@@ -149,6 +150,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <inheritdoc cref="AttemptServices.ServeProgram"/>
     internal Func<RunOrder, string, CancellationToken, Task>? ServeProgram { get; init; }
 
+    /// <inheritdoc cref="AttemptServices.QueryServices"/>
+    internal Func<Func<ServiceQueries, object?>, CancellationToken, Task<object?>>? QueryServices { get; init; }
+
     /// <summary>Compares destinations with those of other agents' activities; null if there are none.</summary>
     internal DestinationGuard? Destinations { get; init; }
 
@@ -172,6 +176,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _time, _logger)
     {
         ServeProgram = ServeProgram,
+        QueryServices = QueryServices,
     };
 
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Execution.Services;
 using Swarm.Agent.Execution.Stages;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
@@ -96,8 +97,9 @@ internal sealed class AttemptRun(
     private async ValueTask<AttemptResult> RunStagesAsync(
         PluginSession session, CancellationToken interruption, CancellationToken cancellationToken)
     {
-        IExecutor executor = ExecutorChoice.Of(
-            attempt, session, lease, step => new ResultWait(attempt, StatusNote.None, interruption).RunAsync(step));
+        using IExecutor executor = attempt.Spec.Service is { IsCall: true } ? new ServiceExecutor(attempt, session)
+            : ExecutorChoice.Of(
+                attempt, session, lease, step => new ResultWait(attempt, StatusNote.None, interruption).RunAsync(step));
         _run = new RunStage(attempt, session, executor);
 
         ProgramResult? ran = await _run.ReattachAsync(interruption);

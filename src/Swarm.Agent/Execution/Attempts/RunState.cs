@@ -18,8 +18,7 @@ internal sealed class RunState : IDisposable
     {
         _source = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Token = _source.Token;
-        _preemption = order.Spec is { Checkpoint: null, Steers: null }
-            ? null : CancellationTokenSource.CreateLinkedTokenSource(Token);
+        _preemption = order.Spec.CanContinueElsewhere ? CancellationTokenSource.CreateLinkedTokenSource(Token) : null;
         Interruption = _preemption?.Token ?? Token;
         Scope = new AttemptScope(order, services, Token);
     }

@@ -11,6 +11,7 @@ using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -44,6 +45,9 @@ internal sealed record AttemptServices(
 {
     /// <summary>Serves the socket of a campaign's program in a folder until it is canceled; null if none can.</summary>
     internal Func<RunOrder, string, CancellationToken, Task>? ServeProgram { get; init; }
+
+    /// <summary>Asks the core about services; null if there is no core.</summary>
+    internal Func<Func<ServiceQueries, object?>, CancellationToken, Task<object?>>? QueryServices { get; init; }
 
     internal DiskNeeds DiskNeeds { get; } = new(Time);
 

@@ -21,7 +21,7 @@ internal static class FilelessCalls
         // A checkpoint is for the same input files, and a workspace that is kept should be complete.
         ActivitySpec spec = order.Spec;
         if (order is not { Worker: null, Reuse: null }
-            || spec is not { Plugin: FunctionCalls.Plugin or "python", Checkpoint: null }
+            || spec is not { Plugin: FunctionCalls.Plugin or "python", Checkpoint: null, Service: not { IsHost: true } }
             || !LoggedValues.Suit(spec) || options.KeepWorkspaces == KeepWorkspaces.Always)
         {
             return order;

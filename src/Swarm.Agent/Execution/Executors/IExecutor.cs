@@ -4,10 +4,10 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>
-/// The place where the programs of one attempt run: this host, a batch job or a worker. <see cref="ExecutorChoice"/>
-/// picks it once, and no stage asks which one it is.
+/// The place where the programs of one attempt run: this host, a batch job, a worker or a service.
+/// <see cref="ExecutorChoice"/> picks it once, and no stage asks which one it is.
 /// </summary>
-internal interface IExecutor
+internal interface IExecutor : IDisposable
 {
     /// <summary>Whether the workspace holds the files as the ended programs left them.</summary>
     bool HasFinalFiles => true;
@@ -23,6 +23,11 @@ internal interface IExecutor
 
     /// <summary>Limits the reuse of results to places that have the same programs as this one.</summary>
     ValueTask<StagedAttempt> NarrowReuseAsync(StagedAttempt staged, CancellationToken cancellationToken) => new(staged);
+
+    /// <summary>Waits until the place can take the programs, so that the wait uses up no single start.</summary>
+    ValueTask AwaitPlaceAsync(CancellationToken cancellationToken) => default;
+
+    void IDisposable.Dispose() => GC.SuppressFinalize(this);
 
     /// <summary>Runs the programs, and returns when they have ended and their files are in the workspace.</summary>
     /// <exception cref="SwarmException">They cannot start, or the place has failed.</exception>

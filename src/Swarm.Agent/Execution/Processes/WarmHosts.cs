@@ -35,6 +35,7 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
         ProcessSpec call, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
     {
         if (!call.Environment.ContainsKey(FunctionCalls.CallVariable) || CommandOf(call) is not { } command
+            || call.Environment.ContainsKey(ServiceUse.Variable)
             || confinement is not { MemoryBytes: 0, Cores.Count: 0, Grace: null }
             || call is not { InputPath: null, OutputFile: null, ErrorFile: null, FailurePatterns: [], Masked: [] }
             || FunctionHost.RequestOf(call.WorkingDirectory, call.Environment.Where(IsOfCall))

@@ -28,6 +28,8 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         new ScriptFolders(staged.Inputs).Provide(cancellationToken);
         staged = staged with { PulledImage = await PullImageAsync(staged.Software, cancellationToken) };
 
+        await executor.AwaitPlaceAsync(cancellationToken);
+
         // After staging, whose failure costs no start. An adopted run is only followed, and never comes here.
         if (attempt.Spec.StartsOnce)
         {

@@ -201,8 +201,8 @@ internal sealed partial class LocalRunQueue(
 
         Kept.OnAssigned(run.Order);
 
-        // A reuse check needs no resources, so it waits for no other run.
-        _queue.Insert(run.Order.Reuse is null ? _queue.Count : 0, run);
+        // A reuse check or a call of a service needs no resources, so it waits for no other run.
+        _queue.Insert(run.Order.Spec.Resources.MilliCores > 0 ? _queue.Count : 0, run);
         _queued = _queued.Plus(run.Order.Spec.Resources);
     }
 

@@ -8,9 +8,7 @@ internal sealed class Preemption
 {
     private HashSet<(ActivityId, Attempt)> _preempted = [];
 
-    /// <summary>
-    /// Preempts the started runs that have a checkpoint policy, or are the program of their campaign.
-    /// </summary>
+    /// <summary>Preempts the started runs that can continue elsewhere.</summary>
     internal void Work(LocalRunQueue runs, CampaignLedger ledger, Outbox outbox)
     {
         HashSet<(ActivityId, Attempt)> held = [];
@@ -18,7 +16,7 @@ internal sealed class Preemption
         {
             CampaignRecord campaign = ledger.Find(activity.Campaign)!;
             if (state != ActivityState.Assigned && campaign.HasControls
-                && campaign.Spec(activity.Index) is not { Checkpoint: null, Steers: null }
+                && campaign.Spec(activity.Index).CanContinueElsewhere
                 && !campaign.IsReuseCheck(activity.Index)
                 && held.Add((activity, attempt)) && !_preempted.Contains((activity, attempt)))
             {

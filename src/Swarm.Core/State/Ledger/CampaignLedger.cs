@@ -55,6 +55,7 @@ internal sealed partial class CampaignLedger
         Reuse = new ReuseTransitions(this, _finder, limits);
         _losses = new PoisonTaskTracker(limits, this);
         Instruments = new InstrumentTable(this);
+        Services = new ServiceTable(this);
     }
 
     /// <summary>The activities that are ready to run.</summary>
@@ -73,6 +74,9 @@ internal sealed partial class CampaignLedger
 
     /// <summary>Who has the instruments, and who waits for them.</summary>
     internal InstrumentTable Instruments { get; }
+
+    /// <summary>Whose turn it is at each service.</summary>
+    internal ServiceTable Services { get; }
 
     /// <summary>Finds earlier results.</summary>
     internal ReuseFinder Finder => _finder;
@@ -506,6 +510,11 @@ internal sealed partial class CampaignLedger
         Save(campaign, index, result.Checkpoint);
         AttemptLease? lease = _leases.TryGetValue(result.Activity, out AttemptLease known) ? known : null;
         Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, applied);
+        if (result.Outcome is not ActivityOutcome.Released)
+        {
+            CreditService(campaign, index);
+        }
+
         switch (result.Outcome)
         {
             case ActivityOutcome.Succeeded succeeded:
@@ -917,6 +926,7 @@ internal sealed partial class CampaignLedger
 
         ResetPause(campaign, child);
         Instruments.Dequeue(campaign, child);
+        Services.OnMoved(campaign, child);
         record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
         bool mayHaveRun = _protocol >= ProtocolVersion.UnreplacedResults && record.Attempt != Attempt.First;
         if (record.State != ActivityState.Created || mayHaveRun || ApprovalTransitions.IsGiven(this, campaign, child))
@@ -970,6 +980,12 @@ internal sealed partial class CampaignLedger
         if (campaign.Starts.IsUsed(index))
         {
             FailInsteadOfStart(campaign, index, reason, applied);
+            return false;
+        }
+
+        if (ServiceTable.CannotRestart(campaign, index))
+        {
+            FailPermanently(campaign, index, reason, applied);
             return false;
         }
 
@@ -1056,6 +1072,7 @@ internal sealed partial class CampaignLedger
     internal void AwaitParents(CampaignRecord campaign, int index, ApplyResult applied)
     {
         applied.Unblocked.Remove(new ActivityId(campaign.Graph.Id, index));
+        Services.OnMoved(campaign, index);
         int open = 0;
         foreach (int parent in campaign.Graph.Parents(index))
         {
@@ -1088,6 +1105,7 @@ internal sealed partial class CampaignLedger
         if (HookTransitions.IsHeld(campaign, index)
             || IsHeldByOutage(campaign, index)
             || HasEndedInPast(campaign, index, applied)
+            || Services.Intercept(campaign, index)
             || Reuse.Intercept(campaign, index, applied)
             || IsStartRefused(campaign, index, applied)
             || IsHeldByPause(campaign, index, applied)
@@ -1108,6 +1126,7 @@ internal sealed partial class CampaignLedger
         campaign.Set(index, ActivityState.Queued);
         Ready.Add(campaign, index);
         RecordChange(campaign, index, ActivityState.Queued, applied, ChangeReason.None);
+        AssignIfCall(campaign, index, applied);
     }
 
     /// <summary>Opens an attempt at a member.</summary>
@@ -1165,6 +1184,7 @@ internal sealed partial class CampaignLedger
         campaign.Reuse.SetCheck(index, null);
         StopPause(campaign, index);
         Instruments.Dequeue(campaign, index);
+        Services.OnMoved(campaign, index);
         campaign.Set(index, state);
         RecordChange(campaign, index, state, applied, reason);
         if (campaign.Reuse.Outdated.Remove(index))

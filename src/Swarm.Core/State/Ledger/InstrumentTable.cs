@@ -159,7 +159,8 @@ internal sealed class InstrumentTable(CampaignLedger ledger)
 
         return use.Hold != HoldChange.Take;
 
-        bool IsAtInstrument(ActivitySpec step) => step.Hook is null && (step.Instrument is { } its
+        bool IsAtInstrument(ActivitySpec step) => step is { Hook: null, Service: not { IsHost: true } }
+            && (step.Instrument is { } its
             ? its == new InstrumentUse(use.Name)
             : step.Placement != Placement.Anywhere
                 && hosts.Any(host => host.Capabilities.MatchesPlacement(host.Agent, step.Placement)));

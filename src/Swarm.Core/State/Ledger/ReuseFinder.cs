@@ -288,10 +288,22 @@ internal sealed class ReuseFinder(
             }
         }
 
+        if (spec.Service is { IsCall: true } use && !HasSameState(campaign, use, earlier))
+        {
+            return $"its service '{Printable.Of(use.Name)}' has changed, or an earlier call of it ran again";
+        }
+
         return campaign.Program is { } program && program.NewEffects.TryGetValue(earlier.Graph.Id, out var effect)
             && effect.From <= index
                 ? $"its program has awaited '{Printable.Of(effect.Cause)}' before it, which ran again" : null;
     }
+
+    // It does not matter how the service itself has ended.
+    private bool HasSameState(CampaignRecord campaign, ServiceUse use, CampaignRecord earlier) =>
+        campaign.Graph.TryFind(use.Name, out int host) && earlier.Graph.TryFind(use.Name, out int old)
+        && new Fingerprint(campaign, host, protocol(), isForResume: true)
+            .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true))
+        && HasSameEffect(campaign, use.Previous, earlier);
 
     // Repeating an unchanged set-up restores the effect that it had.
     private bool HasSameEffect(CampaignRecord campaign, string name, CampaignRecord earlier)

@@ -12,7 +12,7 @@ internal static class DelegationRules
         owner.Site is not null ? "work that another site delegated is not passed on"
         : graph.Settings.StaysAtSite ? "its campaign stays at this site"
         : activity.Steers is not null ? "it stays at this site"
-        : activity is not { StartsOnce: false, Pause: null, Instrument: null }
+        : activity is not { StartsOnce: false, Pause: null, Instrument: null, Service: null }
             ? "only this site's log decides when it may start"
         : activity.Automatic != AutomaticLimits.None ? "its automatic limits follow the runs at this site"
         : activity.Copies > 1 ? "the copies of its outputs are made only at this site"

@@ -89,7 +89,7 @@ internal static class HostingRules
         graph.Settings is { ResumeFrom: null, Priority: 0 }
         && graph.Activities.All(one => one is { Expansion: null, Hook: null, NeedsApproval: false, GeneratedBy: null })
         && graph.Activities[^1] is { Provided: null, IsRepeatable: false, Retries: 0, Plugin: not Expansion.Plugin }
-        && graph.Activities.All(one => one.Instrument is null)
+        && graph.Activities.All(one => one is { Instrument: null, Service: null })
         && !SiteReferences.AreIn(graph.Activities[^1])
         && graph.Activities.SkipLast(1).All(one => one is { Provided: not null, Inputs.Count: 0, After.Count: 0 })
         && graph.Files.All(file => file.Source.Length == 0);

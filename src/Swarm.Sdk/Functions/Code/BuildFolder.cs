@@ -71,8 +71,11 @@ internal sealed class BuildFolder
     internal static BuildFolder? Of(Assembly? assembly) =>
         assembly?.Location is [_, ..] path && File.Exists(Path.ChangeExtension(path, ".deps.json")) ? new(path) : null;
 
-    /// <summary>The user's own class libraries, as opposed to packages, that an assembly refers to.</summary>
-    internal IEnumerable<Assembly> ProjectsOf(Assembly assembly) =>
+    /// <summary>A program and the user's own class libraries that it refers to, as opposed to packages.</summary>
+    internal static HashSet<Assembly> OwnAssembliesOf(Assembly program) =>
+        [program, .. Of(program)?.ProjectsOf(program) ?? []];
+
+    private IEnumerable<Assembly> ProjectsOf(Assembly assembly) =>
         from name in assembly.GetReferencedAssemblies()
         where _ownNames.Contains(name.Name!)
         let library = AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName(name)

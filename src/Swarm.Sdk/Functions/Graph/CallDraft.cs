@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Code;
 using Swarm.Sdk.Functions.Python;
 using Swarm.Sdk.Functions.Values;
@@ -16,13 +17,15 @@ internal sealed class CallDraft
     private CallItems? _items;
     private Future? _list;
 
-    internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
+    /// <summary>A C# function. One that keeps its result makes the object of a service.</summary>
+    internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType, bool keepsResult = false)
     {
         NestedSteps.RefuseInFunctionHost();
         (_scope, Mode, _function, FunctionType) = (scope, mode, function, functionType);
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
-        ResultType = ValueContracts.ResultOf(signature, mode is CallMode.Call or CallMode.Map);
+        ResultType =
+            keepsResult ? typeof(void) : ValueContracts.ResultOf(signature, mode is CallMode.Call or CallMode.Map);
         Function = Describe();
         CheckResult();
     }
@@ -206,6 +209,7 @@ internal sealed class CallDraft
     private static JsonNode SourceOf(Argument argument, object? value, Type type) => value switch
     {
         Future future when !type.IsInstanceOfType(future) => argument.AddFuture(future),
+        ServiceDraft service => Source.OfService(service.Host.Name),
         FutureList list => Source.OfEach(list.Futures.Select(argument.AddFuture)),
         _ => argument.SourceOf(value, type),
     };

@@ -48,13 +48,21 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
         }
 
         (string described, string given, Argument named) = WriteValues(activity, call, all);
-        (_zone ??= new()).AddTo(activity);
+
+        // The process of a service has its code and its time zone already.
+        bool needsCode = activity.Draft.Service?.Use.IsCall != true;
+        _zone ??= new();
+        if (needsCode)
+        {
+            _zone.AddTo(activity);
+        }
+
         if (code is not null)
         {
             CallKey key = keys!.Next([described, given, _zone.RulesName], functions)
                 .WithOutside(_outside.Of(all.SelectMany(one => one.Paths)));
-            activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent, call["culture"])).Reads(code.Inputs)
-                .Env(CallKey.Variable, $"{key}");
+            activity.Env(FunctionCalls.CodeVariable, code.Key + HostFor(sent, call["culture"]))
+                .Reads(needsCode ? code.Inputs : []).Env(CallKey.Variable, $"{key}");
             _warnings.Check(activity, keys.Reach, [described, given], named.Paths.Select(one => one.Text).ToHashSet());
         }
     }
@@ -85,6 +93,12 @@ internal sealed class CallWriter(List<CampaignProblem> problems, List<string> wa
     private static (string Call, string Arguments, Argument Named) WriteValues(
         Activity activity, JsonObject call, Argument[] values)
     {
+        if (activity.Draft.Service?.Use.Previous is [_, ..] previous)
+        {
+            // A call after another one is another call.
+            call["after"] = previous;
+        }
+
         Argument named = PathStager.Stage(activity, call, values);
         string described = TextOf(call);
         string given = TextOf(new JsonArray([.. values.Skip(1).Select(one => one.Source.DeepClone())]));

@@ -25,7 +25,8 @@ internal sealed class ArgumentWatch(Func<int, object?, bool> isWatched)
         if (_values.Where(one => ValueHash.OrNull(one.Value, one.Type) != one.Hash).ToArray() is [var changed, ..])
         {
             Warning = $"the function has changed its copy of argument {changed.Index + 1} and does not return it, so "
-                + "your program and later calls do not see the change. Return the changed value.";
+                + "your program and later calls do not see the change. Return the changed value, or keep the "
+                + "object in a service.";
         }
 
         _values = [];

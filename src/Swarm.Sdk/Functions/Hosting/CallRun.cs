@@ -23,6 +23,8 @@ internal sealed partial class CallRun
     private readonly ValueReader _reader;
     private readonly ResultWriter _writer;
     private readonly string _outputs;
+    private readonly object? _service;
+    private object? _created;
     private object? _item;
     private CallFolder? _folder;
     private CultureInfo? _culture;
@@ -30,8 +32,9 @@ internal sealed partial class CallRun
     private int _calls;
     private int _firstItem = 1;
 
-    private CallRun(CodeContext code)
+    private CallRun(CodeContext code, object? service)
     {
+        _service = service;
         (_code, TypeNames.Hosted, _statics) = (code, code, new(code.TypeOf));
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
         (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
@@ -41,15 +44,21 @@ internal sealed partial class CallRun
     private int LastItem => _firstItem + _calls - 1;
 
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
-    internal static int Run(CodeContext code, AnswerStream? answer = null)
+    internal static int Run(CodeContext code, AnswerStream? answer = null, object? service = null) =>
+        Run(code, answer, service, out _);
+
+    /// <summary>The same, which also gives the object if the call makes that of a service.</summary>
+    internal static int Run(CodeContext code, AnswerStream? answer, object? service, out object? created)
     {
+        created = null;
         code.Enter(Environment.CurrentDirectory);
-        (CallRun run, TextWriter error) = (new(code), Console.Error);
+        (CallRun run, TextWriter error) = (new(code, service), Console.Error);
         run._writer.Answer = answer;
         AppDomain.CurrentDomain.ProcessExit += RefuseExit;
         try
         {
             run.Run();
+            created = run._created;
             return 0;
         }
         catch (Exception failure)
@@ -111,7 +120,7 @@ internal sealed partial class CallRun
         _code.Statics.Begin(call);
         _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
         _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
-        _arguments = WatchArguments(result, mode == CallMode.Call ? arguments : []);
+        _arguments = _service is not null ? null : WatchArguments(result, mode == CallMode.Call ? arguments : []);
         WatchNamedFiles(call);
         SharedFunction function = new(
             onCapture => ReadFunction(call.GetProperty("function"), type, onCapture),
@@ -121,7 +130,14 @@ internal sealed partial class CallRun
         {
             object?[] values =
                 [.. arguments.Zip(invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))];
-            _writer.WriteValue(Call(invoke, function.Current, values), result);
+            object? value = Call(invoke, function.Current, values);
+            if (_service is null && Environment.GetEnvironmentVariable(ServiceUse.Variable) is not null)
+            {
+                _created = value ?? throw new InvalidOperationException("The object of a service cannot be null.");
+                return;
+            }
+
+            _writer.WriteValue(value, result);
             function.EndCall();
         }
         else
@@ -132,6 +148,12 @@ internal sealed partial class CallRun
 
         _statics.RequireUnchanged();
         RequireFilesUnchanged(result);
+        if (_service is not null)
+        {
+            // A service may keep processes, static fields and the settings of its process.
+            return;
+        }
+
         ChildProcesses.RequireNone();
         _process.Restore();
         string?[] warnings = [_code.Statics.End(call), FindLostWrite(), _arguments?.Warning];
@@ -284,6 +306,7 @@ internal sealed partial class CallRun
             return Closures.Create(described, type, _code.TypeOf, reader);
         },
         FillItem = FillItem,
+        Service = _service,
         Given = Environment.GetEnvironmentVariable(FunctionCalls.ValuesVariable)?.Split('\n')
             .Select(line => line.Split(' ', 2)).ToDictionary(line => line[1], line => line[0]),
         Aliases = _aliases,

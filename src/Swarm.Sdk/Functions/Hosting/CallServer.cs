@@ -32,7 +32,13 @@ internal static class CallServer
             SpinWait.SpinUntil(() => Debugger.IsAttached);
         }
 
-        return CallRun.Run(code);
+        int exitCode = CallRun.Run(code, null, null, out object? service);
+        if (service is not null && !OperatingSystem.IsWindows())
+        {
+            new ServiceServer(code, service).Run();
+        }
+
+        return exitCode;
     }
 
     private static int Serve(CodeContext code)

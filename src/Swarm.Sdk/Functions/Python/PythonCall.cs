@@ -23,6 +23,9 @@ internal sealed class PythonCall
 
     internal string Label { get; }
 
+    /// <summary>Whether it calls a method of a service, whose process has the code.</summary>
+    internal bool IsMethod { get; init; }
+
     internal Type ResultType { get; }
 
     /// <summary>Its arguments. In a map they follow the item.</summary>
@@ -54,7 +57,7 @@ internal sealed class PythonCall
     /// <exception cref="UnsendableException">It names no function, or a type cannot cross to Python.</exception>
     internal JsonObject Describe(Type? item, IEnumerable<Type> tagged)
     {
-        (PythonTarget target, PythonForms forms) = (PythonTarget.Parse(Label), new());
+        (PythonTarget target, PythonForms forms) = (IsMethod ? new("", Label) : PythonTarget.Parse(Label), new());
         int first = item is null ? 0 : 1;
         foreach (Type type in tagged)
         {
@@ -76,6 +79,11 @@ internal sealed class PythonCall
     /// <summary>Gives an activity the code, and names the inputs that a process may have read at its imports.</summary>
     internal void AddCode(Activity activity)
     {
+        if (IsMethod)
+        {
+            return;
+        }
+
         PythonTarget target = PythonTarget.Parse(Label);
         IEnumerable<string> read = activity.Draft.Inputs.Select(one => $"{Campaign.Read(one.Input)}");
         activity.Env(FunctionCalls.CodeVariable, string.Join('\n', read.Prepend(target.Module)))

@@ -5,6 +5,7 @@ Values travel in the JSON of C# functions. A "form" describes their C# type, whi
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import datetime
 import enum
@@ -21,8 +22,11 @@ import pickle
 import re
 import select
 import shutil
+import signal
+import socket
 import struct
 import sys
+import tarfile
 import threading
 import traceback
 import typing
@@ -39,7 +43,7 @@ class ShapeError(TypeError):
     """A value does not have the type that the other language declares."""
 
 
-class Record(typing.Dict[str, Any]):
+class Record(dict[str, Any]):
     """A C# record for a parameter without a class. A field is a key and an attribute, in either language's spelling."""
 
     def __init__(self, *fields: Any) -> None:
@@ -66,7 +70,7 @@ def snake(name: str) -> str:
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", "_", name).lower()
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def numpy() -> Any:
     return importlib.import_module("numpy") if importlib.util.find_spec("numpy") else None
 
@@ -74,7 +78,7 @@ def numpy() -> Any:
 def hints_of(owner: Any) -> dict[str, Any]:
     try:
         return typing.get_type_hints(owner)
-    except Exception:  # Python never evaluates annotations, so working code may have broken ones.
+    except Exception:  # noqa: BLE001 - working code may have annotations that cannot be evaluated
         return {}
 
 
@@ -400,7 +404,7 @@ class Function:
         return event_loop().run_until_complete(result) if inspect.iscoroutine(result) else result
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def event_loop() -> Any:
     return importlib.import_module("asyncio").new_event_loop()
 
@@ -411,9 +415,14 @@ class Host:
     def __init__(self) -> None:
         self.home = os.getcwd()
         self.item: list[Any] = []
+        self.service: Any = None
+        self.changed, self.answered, self.last_answer = -1, -1, b""
 
     def find(self, call: dict[str, Any]) -> Any:
         module, name = call["python"], call["name"]
+        if not module:
+            found = functools.reduce(getattr, name.split("."), self.service)
+            return found if callable(found) else lambda: found
         if module.endswith(".py"):
             folder, module = os.path.split(os.path.join(self.home, module[:-3]))
             while os.path.exists(os.path.join(folder, "__init__.py")) and folder != self.home:
@@ -440,6 +449,8 @@ class Host:
 
         def call_once(*first: Any) -> Any:
             result = function(*first, *rest, **keywords)
+            if call["python"] and "SWARM_SERVICE" in os.environ:
+                self.service = result
             json_value = call["result"] and writer.value(result, call["result"], "its result")
             os.chdir(folder)
             return json_value
@@ -451,11 +462,11 @@ class Host:
                 value.append(call_once(function.argument(0, self.item.copy().pop)))
                 self.item = []
         else:
-            before = None if call["result"] else pickle.dumps(reader.pickles)
+            before = None if call["result"] or "SWARM_SERVICE" in os.environ else pickle.dumps(reader.pickles)
             value = call_once()
             if before is not None and before != pickle.dumps(reader.pickles):
                 print("swarm: the call has a warning: the function has changed its copy of an object from a future, "
-                      "and the change is lost. Return the object.", file=sys.stderr)
+                      "and the change is lost. Return the object, or keep it in a service.", file=sys.stderr)
         return (json.dumps(value, separators=(",", ":")) + "\n").encode() if call["result"] else None
 
     def report(self, failure: BaseException) -> None:
@@ -481,7 +492,7 @@ class Host:
             if value:
                 pathlib.Path(os.environ.get("SWARM_OUTPUTDIR", ""), VALUE).write_bytes(value)
             return b"\0"
-        except BaseException as failure:
+        except (Exception, SystemExit) as failure:  # noqa: BLE001 - any failure is reported
             self.report(failure)
             return None
         finally:
@@ -496,21 +507,99 @@ class Host:
         self.home = os.environ["SWARM_HOST"]
         mirror(".", self.home, f"/proc/{os.getpid()}/fd/{current}")
         sys.modules["__main__"].__file__ = shutil.copy(__file__, self.home)
+        os.chdir("/")
         while True:
             folder, *pairs = link.read(struct.unpack("<i", link.read(4))[0]).decode().split("\0")
-            variables = dict(pair.split("=", 1) for pair in pairs)
-            os.environ.update(variables)
-            os.chdir(folder)
-            opened = os.open(".", os.O_RDONLY)
+            opened = os.open(folder, os.O_RDONLY)
             os.dup2(opened, current, inheritable=False)
             os.close(opened)
-            answer = self.answer()
+            with entered(folder, dict(pair.split("=", 1) for pair in pairs)):
+                answer = self.answer()
             if answer is None:
                 os._exit(1)
-            os.chdir("/")
-            for name in variables:
-                os.environ.pop(name, None)
             os.write(link.fileno(), answer)
+
+    def listen(self) -> None:
+        """Runs one call after the other on the object of a service (docs/design/services.md)."""
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+        listener = socket.socket(socket.AF_UNIX)
+        listener.bind(os.environ["SWARM_SERVICE"])
+        os.chmod(os.environ["SWARM_SERVICE"], 0o600)
+        listener.listen()
+        with contextlib.suppress(KeyboardInterrupt):
+            while True:
+                # The agent may only have looked, or may ask again after its restart.
+                with contextlib.suppress(ConnectionError, EOFError, tarfile.ReadError), listener.accept()[0] as link:
+                    link.sendall(struct.pack("<ii", self.changed, self.answered))
+                    with link.makefile("rwb") as stream:
+                        self.take_call(stream)
+
+    def take_call(self, link: Any) -> None:
+        index, is_change, has_files, length = struct.unpack("<i??i", read_exactly(link, 10))
+        variables = dict(pair.split("=", 1) for pair in read_exactly(link, length).decode().split("\0")[1:])
+        folder = os.path.join(self.home, ".swarm-call")
+        if index != self.answered:
+            self.answered = -1
+            inputs = receive(link, folder, has_files)
+            self.changed = index if is_change else self.changed
+            with entered(folder, {**variables, "SWARM_OUTPUTDIR": folder}), captured(1), captured(2):
+                self.last_answer = self.answer() or b""
+            self.answered = index if self.last_answer else -1
+            for path in filter(os.path.isfile, inputs):
+                os.remove(path)
+        link.read()
+        names = os.listdir(folder)
+        link.write(struct.pack("??", not self.last_answer, bool(names)) + self.last_answer.ljust(3, b"\0"))
+        if names:
+            with tarfile.open(fileobj=link, mode="w|", bufsize=1 << 20, copybufsize=1 << 20) as archive:  # type: ignore
+                for name in names:
+                    archive.add(os.path.join(folder, name), name)
+
+
+def read_exactly(link: Any, count: int) -> bytes:
+    content: bytes = link.read(count)
+    if len(content) < count:
+        raise EOFError
+    return content
+
+
+def receive(link: Any, folder: str, has_files: bool) -> list[str]:
+    """Fills a folder anew with the inputs of a call, and returns their paths."""
+    if not os.path.isdir(folder) or os.listdir(folder):
+        shutil.rmtree(folder, ignore_errors=True)
+        os.makedirs(folder, exist_ok=True)
+    if not has_files:
+        return []
+    with tarfile.open(fileobj=link, mode="r|", bufsize=1 << 20) as archive:
+        archive.extraction_filter = lambda member, _: member
+        archive.extractall(folder)
+        return [os.path.join(folder, name) for name in archive.getnames()]
+
+
+@contextlib.contextmanager
+def entered(folder: str, variables: dict[str, str]) -> Iterator[None]:
+    """Gives this process the folder and the variables of a call."""
+    home = os.getcwd()
+    os.environ.update(variables)
+    os.chdir(folder)
+    yield
+    os.chdir(home)
+    for name in variables:
+        os.environ.pop(name, None)
+
+
+@contextlib.contextmanager
+def captured(stream: int) -> Iterator[None]:
+    """Lets a file take what a call prints, also while its agent restarts."""
+    path, saved = os.path.abspath(f".swarm-printed-{stream}"), os.dup(stream)
+    file = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
+    os.dup2(file, stream)
+    yield
+    os.dup2(saved, stream)
+    if os.fstat(file).st_size == 0:
+        pathlib.Path(path).unlink(missing_ok=True)
+    os.close(saved)
+    os.close(file)
 
 
 def is_host(file: str) -> bool:
@@ -543,7 +632,11 @@ if __name__ == "__main__":
     sys.dont_write_bytecode = True
     sys.path[:] = [path for path in sys.path if os.path.basename(path) != ".swarm-code"]
     mode, sys.argv[1:] = sys.argv[1:], []
+    host = Host()
     if mode == ["--serve"]:
-        Host().serve()
+        host.serve()
     os.environ.pop("SWARM_ANSWER", None)
-    sys.exit(0 if Host().answer() else 1)
+    if not host.answer():
+        sys.exit(1)
+    if "SWARM_SERVICE" in os.environ:
+        host.listen()

@@ -25,6 +25,9 @@ internal static class Source
     /// <summary>The result of another activity.</summary>
     internal static JsonObject OfResult(string path) => new() { ["result"] = path };
 
+    /// <summary>The object of the service that runs the call.</summary>
+    internal static JsonObject OfService(string name) => new() { ["service"] = name };
+
     /// <summary>The list of a map's results, with a folder for each of its activities.</summary>
     internal static JsonObject OfFolder(string path) => new() { ["folder"] = path };
 
@@ -41,6 +44,7 @@ internal static class Source
             source.GetProperty("json"), type, source.TryGetProperty("aliases", out JsonElement all) ? all : default),
         ("bundled", var path) => Read(Unbundle(path, reader), type, reader),
         ("result", var path) => reader.ReadResult(path.GetString()!, type),
+        ("service", _) => reader.Service,
         _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
     };
 

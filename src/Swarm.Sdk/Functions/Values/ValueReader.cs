@@ -18,6 +18,9 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Gives the value of a captured variable from its source; null to read it each time.</summary>
     internal Func<JsonElement, Type, ValueReader, object?>? ReadVariable { get; init; }
 
+    /// <summary>The object of the service that this process is; null for none.</summary>
+    internal object? Service { get; init; }
+
     /// <summary>The values of the call that the campaign's program has given.</summary>
     internal AliasLinker Aliases { get; init; } = new();
 

@@ -17,7 +17,7 @@ internal static class ReplayHazards
             from call in MethodCode.MembersOf(method).Select(one => one.Member).OfType<MethodBase>()
             select (method, call)).ToLookup(one => one.method, one => one.call);
         HashSet<MethodBase> steering = [.. from method in calls where method.Any(Steers) select method.Key];
-        HashSet<Assembly> own = [program, .. BuildFolder.Of(program)?.ProjectsOf(program) ?? []];
+        HashSet<Assembly> own = BuildFolder.OwnAssembliesOf(program);
         HashSet<Hazard> found = [];
         if (own.Count > 1 || calls.SelectMany(method => method).Any(call => Hazard.In(call) is not null))
         {

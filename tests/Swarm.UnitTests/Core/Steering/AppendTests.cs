@@ -30,6 +30,8 @@ public sealed class AppendTests
 
     public static TheoryData<string> Holds => [.. InstrumentCommand.Cases];
 
+    public static TheoryData<string> Services => [.. ServiceCommand.Cases];
+
     private CampaignRecord Campaign => _log.Builder.State.Ledger.Find(s_id)!;
 
     private CampaignAppend Next => new(s_id, Campaign.Program!.Appends + 1, Writer: 7);
@@ -63,6 +65,11 @@ public sealed class AppendTests
     [MemberData(nameof(Holds))]
     public void Simulated_campaigns_share_an_instrument_and_its_agent(string name) =>
         Assert.Null(Record.Exception(() => InstrumentCommand.Run(name)));
+
+    [Theory]
+    [MemberData(nameof(Services))]
+    public void A_simulated_service_gets_its_calls_in_order_and_is_never_silently_reset(string name) =>
+        Assert.Null(Record.Exception(() => ServiceCommand.Run(name)));
 
     [Fact]
     public void A_snapshot_has_a_stop_and_what_stands()

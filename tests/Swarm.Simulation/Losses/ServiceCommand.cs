@@ -1,0 +1,127 @@
+using Swarm.Core.Views;
+using Swarm.Simulation.Faults;
+using Swarm.Simulation.Scenarios;
+using Swarm.Simulation.World;
+using static Swarm.Model.ActivityState;
+
+namespace Swarm.Simulation.Losses;
+
+/// <summary>Services get their calls in order, and lose their hosts.</summary>
+public sealed class ServiceCommand
+{
+    private static readonly Dictionary<string, Action<ServiceCommand>> s_cases = new()
+    {
+        ["order"] = one => one.Order(),
+        ["busy"] = one => one.Busy(),
+        ["lost"] = one => one.Lost(),
+        ["moved"] = one => one.Moved(),
+    };
+
+    private readonly Simulator _simulator;
+
+    private ServiceCommand()
+    {
+        Capabilities offer = new(["noop", "function"], [], [], new Resources(1000), 1000);
+        _simulator = new(1, new SimOptions
+        {
+            Scale = new SimScale(4, 4, 1, 1, 0),
+            Scenario = new Scenario("services", [offer with { Plugins = ["noop"] }, offer, offer, offer], []),
+            IsUserSteady = true,
+            HasSnapshots = true,
+            Plan = FaultPlan.None,
+        });
+        World.Begin();
+        _simulator.Rest(Scenario.StartMicros);
+    }
+
+    /// <summary>The names of the cases.</summary>
+    public static IEnumerable<string> Cases => s_cases.Keys;
+
+    private SimWorld World => _simulator.World;
+
+    /// <summary>Runs one case.</summary>
+    /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
+    public static void Run(string name) => s_cases[name](new ServiceCommand());
+
+    internal static int RunAll(Action<string> write) =>
+        NamedCases.RunAll(Cases, Run, "a service gets its calls in order, and is never silently reset", write);
+
+    private static ActivitySpec Step(string name, double seconds) => new()
+    {
+        Name = name,
+        Plugin = "noop",
+        ExpectedTime = TimeSpan.FromSeconds(seconds),
+        TimeLimit = TimeSpan.FromDays(2),
+    };
+
+    private static ActivitySpec Call(string name, double seconds = 0.1, ServiceRecovery recovery = default) =>
+        Step(name, seconds) with
+        {
+            Plugin = "function",
+            Resources = new(0),
+            Service = new("brain", ServiceRole.Change, recovery),
+        };
+
+    private SimProgram Open(ServiceRecovery recovery = default) => new(_simulator, "a", Call("brain", 100_000) with
+    {
+        Service = new("brain", ServiceRole.Host, recovery),
+        Lease = TimeSpan.Zero,
+    });
+
+    private void Order()
+    {
+        SimProgram program = Open();
+        program.Add(Step("slow", seconds: 20), Call("first") with { After = ["slow"] }, Call("second"));
+        program.Expect(("brain", Running), ("second", Created));
+
+        _simulator.Rest(40_000_000);
+        program.Expect(("second", Completed), ("brain", Running));
+
+        program.Add(Call("last", seconds: 20), Step("end", 0.1) with { Service = new("brain", ServiceRole.End, 0) });
+        program.Expect(("brain", Running));
+
+        _simulator.Rest(40_000_000);
+        program.Expect(("last", Completed), ("brain", Completed));
+    }
+
+    private void Busy()
+    {
+        SimProgram program = Open();
+        program.Add([.. Enumerable.Range(0, 12).Select(i => Step($"sweep{i}", seconds: 600))]);
+        program.Add(Call("call"));
+        program.Complete();
+        program.Expect(("call", Completed), ("brain", Completed));
+    }
+
+    private void Lost()
+    {
+        SimProgram program = Open();
+        LoseHost(program);
+        program.Add(Call("call"));
+        program.Expect(("brain", Failed), ("call", Failed));
+    }
+
+    // The monitor checks each entry, and that each snapshot restores the calls that wait.
+    private void Moved()
+    {
+        SimProgram program = Open(ServiceRecovery.Restart);
+        program.Add([.. Enumerable.Range(0, 200).Select(i => Call($"n{i}", seconds: 3, ServiceRecovery.Restart))]);
+        program.Complete();
+        for (int loss = 0; loss < 12; loss++)
+        {
+            LoseHost(program);
+        }
+
+        _simulator.Rest(900_000_000);
+        program.Require(program.Campaign.State == Completed, $"the campaign is {program.Campaign.State}");
+    }
+
+    private void LoseHost(SimProgram program)
+    {
+        SimAgent host = World.Agents.First(agent => agent.Id == program.Campaign.Activity(0).Agent);
+        World.TakeDown(host);
+        _simulator.Rest(15_000_000);
+        World.BringBack(host);
+        _simulator.Rest(10_000_000);
+    }
+}
