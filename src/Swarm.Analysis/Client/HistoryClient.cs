@@ -197,7 +197,7 @@ public static class HistoryClient
     {
         kinds.AddRange(page.NewKinds.Select(kind => new ActivityKind(kind.Name, kind.Plugin)));
         int[] parents = [.. page.Parents];
-        HashSet<int> hooks = [.. page.Hooks];
+        HashSet<int> hooks = [.. page.Hooks], services = [.. page.Services];
         Dictionary<long, RunLimits> ceilings =
             page.Ceilings.Chunk(3).ToDictionary(one => one[0], one => new RunLimits(one[1], one[2]));
         Resources previous = Resources.OneCore;
@@ -212,6 +212,7 @@ public static class HistoryClient
                     ExpectedMicros = page.ExpectedMicros[i],
                     Ceiling = ceilings.GetValueOrDefault(i),
                     IsHook = hooks.Contains(i),
+                    IsService = services.Contains(i),
                 });
         }
     }

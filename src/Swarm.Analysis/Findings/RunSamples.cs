@@ -15,11 +15,11 @@ internal static class RunSamples
             .DistinctBy(agent => agent.Agent).ToDictionary(agent => agent.Agent, agent => agent.SpeedPermille / 1000.0);
         double SpeedOf(TracedAttempt attempt) => speeds.GetValueOrDefault(attempt.Agent, 1);
 
-        // A campaign's program only waits for its steps.
+        // A campaign's program only waits for its steps, and a service for its calls.
         List<RunSample> samples = [];
         foreach (IGrouping<ActivityKind, TracedActivity> kind in scope.Trace.Activities
             .Where(one => scope.Trace.Program == ProgramState.None || one.Name != ProgramActivity.Name)
-            .Where(one => one.Latest is { } latest && !SiteDelayRule.Explains(scope, one)
+            .Where(one => !one.Definition.IsService && one.Latest is { } latest && !SiteDelayRule.Explains(scope, one)
                 && (latest.State == ActivityState.Running || latest.Outcome() == AttemptOutcome.Succeeded))
             .GroupBy(one => one.Definition.Kind))
         {

@@ -18,7 +18,9 @@ internal sealed class GroupAccumulator(string name, string plugin, long nowMicro
     internal void Add(TracedActivity activity, TracedAttempt attempt)
     {
         AttemptOutcome outcome = attempt.Outcome();
-        long busy = attempt.BusyMicros(nowMicros);
+
+        // The calls of a service count its work, and the rest of its time is idle.
+        long busy = activity.Definition.IsService ? 0 : attempt.BusyMicros(nowMicros);
         _attempts = _attempts.Plus(outcome);
         _busy += busy;
         _badput += attempt.IsBadput(activity) ? busy : 0;

@@ -18,6 +18,9 @@ public sealed record ActivityDefinition(string Name, ActivityKind Kind, IReadOnl
     /// <summary>The run time that its author declared; 0 for none.</summary>
     public long ExpectedMicros { get; init; }
 
+    /// <summary>Whether it is the process of a service, which only waits for its calls.</summary>
+    public bool IsService { get; init; }
+
     /// <summary>Whether it is a hook.</summary>
     public bool IsHook { get; init; }
 }

@@ -82,6 +82,7 @@ public sealed record CampaignTrace
                         Needs = spec.Resources,
                         Ceiling = RunLimits.Of(spec),
                         IsHook = spec.Hook is not null,
+                        IsService = spec.Service is { IsHost: true },
                         TimeLimitMicros = (long)(spec.TimeLimit?.TotalMicroseconds ?? 0),
                         ExpectedMicros = (long)(spec.ExpectedTime?.TotalMicroseconds ?? 0),
                     }),

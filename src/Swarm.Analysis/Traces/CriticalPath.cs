@@ -12,9 +12,12 @@ public static class CriticalPath
         List<TracedActivity> path = [];
         HashSet<int> seen = [];
 
-        // A program in the swarm is an activity too, which only waits for the others.
+        // A program in the swarm is an activity too, which only waits for the others, as a service does.
         TracedActivity[] all =
-            [.. trace.Activities.Where(one => trace.Program == ProgramState.None || one.Name != ProgramActivity.Name)];
+        [
+            .. trace.Activities.Where(one => !one.Definition.IsService
+                && (trace.Program == ProgramState.None || one.Name != ProgramActivity.Name)),
+        ];
         TracedActivity[] ended = trace.Program == ProgramState.None ? []
             : [.. all.Where(one => one.Latest is { IsOpen: false }).OrderBy(one => one.Latest!.EndedMicros)];
         long[] ends = Array.ConvertAll(ended, one => 2 * one.Latest!.EndedMicros);
@@ -39,7 +42,8 @@ public static class CriticalPath
     {
         if (step.Definition.Parents.Count > 0 || (step.AddedMicros > 0 && !step.Definition.IsHook))
         {
-            return step.Definition.Parents.Select(parent => trace.Activities[parent]);
+            return step.Definition.Parents.Select(parent => trace.Activities[parent])
+                .Where(parent => !parent.Definition.IsService);
         }
 
         long ready = step.Attempts[0].ReadyMicros;

@@ -15,6 +15,17 @@ internal sealed partial class LifecycleChecker
             _ => false,
         };
 
+    // The losses of a service count from its last call.
+    private void CreditService(ActivityId activity, CampaignChange change)
+    {
+        CampaignGraph graph = _graphs[activity.Campaign];
+        if (change.State == ActivityState.Completed && graph.Activities[activity.Index].Service is { IsCall: true } use
+            && graph.TryFind(use.Name, out int host))
+        {
+            _lifecycles[activity with { Index = host }].LostWith.Clear();
+        }
+    }
+
     private string? OnServiceChange(ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
         CampaignGraph graph = _graphs[activity.Campaign];

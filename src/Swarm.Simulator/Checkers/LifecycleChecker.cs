@@ -182,6 +182,7 @@ internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
             lifecycle.LostWith.Clear();
         }
 
+        CreditService(activity, change);
         if (isReopened)
         {
             lifecycle.FailedAt.Clear();

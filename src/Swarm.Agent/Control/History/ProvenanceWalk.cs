@@ -125,7 +125,8 @@ internal sealed class ProvenanceWalk(RunReader runs)
         }
 
         Add(new() { Run = ProvenanceEncoder.Run(run, run.LastChange) });
-        IEnumerable<string> effects = run.Spec.Awaited.Where(one => one.IsForEffect).Select(one => one.Activity);
+        IEnumerable<string> effects = run.Spec.Awaited.Where(one => one.IsForEffect).Select(one => one.Activity)
+            .Concat(run.Spec.Service?.Sources ?? []);
         foreach (string name in run.Spec.After.Union(effects.Where(one => run.Graph.TryFind(one, out _))))
         {
             Add(new() { After = run.Graph.TryFind(name, out int parent) ? parent : throw Invariant.Unreachable(name) });

@@ -43,6 +43,11 @@ internal static class TraceEncoder
                 page.Hooks.Add(page.Names.Count);
             }
 
+            if (spec.Service is { IsHost: true })
+            {
+                page.Services.Add(page.Names.Count);
+            }
+
             if (RunLimits.Of(spec) is var ceiling && ceiling != default)
             {
                 page.Ceilings.AddRange((long[])[page.Names.Count, ceiling.MemoryBytes, ceiling.Micros]);
@@ -69,9 +74,10 @@ internal static class TraceEncoder
         int[] parents = graph.Parents(index).ToArray();
         IEnumerable<AwaitedStep> awaited = spec.Awaited.Count > 0 ? spec.Awaited
             : latest is { } only && spec is { Horizon: > 0, Hook: null } && parents.Length == 0 ? [only] : [];
+        IEnumerable<string> names = awaited.Select(one => one.Activity).Concat(spec.Service?.Sources.TakeLast(1) ?? []);
         return
         [
-            .. parents.Union(awaited.Select(one => graph.TryFind(one.Activity, out int found) ? found : index)
+            .. parents.Union(names.Select(name => graph.TryFind(name, out int found) ? found : index)
                 .Where(found => found < index)),
         ];
     }
