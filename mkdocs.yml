@@ -23,6 +23,7 @@ nav:
       - tutorials/slurm.md
       - tutorials/workers.md
       - tutorials/instrument-to-cluster.md
+      - tutorials/steer-an-instrument.md
       - tutorials/experiment.md
       - tutorials/own-policy.md
   - Authors:
@@ -98,5 +99,7 @@ nav:
       - design/scheduling.md
       - design/overlay.md
       - design/programs.md
+      - design/services.md
+      - design/instruments.md
       - design/testing.md
       - design/decisions.md

@@ -39,7 +39,7 @@ chown -hR $user: "$copy"
 # The tools are gigabytes that nobody changes, so they are linked where that is possible.
 if [ -d artifacts/tools ]; then
   mkdir "$copy/artifacts/tools"
-  for tool in nats-2.15 nats-2.10 conda-forge jupyter llama docker-registry vsftpd; do
+  for tool in nats-2.15 nats-2.10 conda-forge epics jupyter llama docker-registry vsftpd; do
     from=$(readlink -e artifacts/tools/$tool) || continue
     to=$copy/artifacts/tools/$tool
     if may -r "$from"; then

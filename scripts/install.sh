@@ -132,6 +132,17 @@ if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $jupyter/complete ] && comman
     || { tail -n 5 artifacts/jupyter.log >&2; echo "install.sh: jupyter-server-proxy was not installed" >&2; }
 fi
 
+# An instrument and a model for the tutorial on services.
+epics=artifacts/tools/epics
+if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $epics/complete ] && command -v micromamba >/dev/null; then
+  echo "Installing EPICS, ophyd and scikit-learn from conda-forge (log: artifacts/epics.log)" >&2
+  rm -rf $epics
+  micromamba create -y -p "$PWD/$epics" -c conda-forge --override-channels epics-base ophyd pyepics scikit-learn >artifacts/epics.log 2>&1 \
+    && ln -s "../epics/bin/linux-$(uname -m)/softIoc" $epics/bin/softIoc \
+    && touch $epics/complete \
+    || { tail -n 5 artifacts/epics.log >&2; echo "install.sh: EPICS was not installed" >&2; }
+fi
+
 # nats LINE [SUITE]: unpacks a broker. Tests run on the supported line, and upgrade to it from that of Debian 13.
 nats() {
   mkdir -p artifacts

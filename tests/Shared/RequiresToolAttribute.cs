@@ -27,6 +27,9 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>A Python that has Jupyter's server and jupyter-server-proxy, from conda-forge.</summary>
     public const string JupyterPython = "jupyter/bin/python3";
 
+    /// <summary>The soft IOC of EPICS from conda-forge. A Python with ophyd and scikit-learn is beside it.</summary>
+    public const string SoftIoc = "epics/bin/softIoc";
+
     /// <summary>The server of llama.cpp, from conda-forge.</summary>
     public const string LlamaServer = "llama/bin/llama-server";
 
@@ -73,7 +76,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     private static readonly string[] s_condaForgeTools =
     [
         ForgePython, PegasusPython, LlamaServer, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba",
-        "parsl-perf", "prov-convert", "weed", JupyterPython, Rclone, Xrootd,
+        "parsl-perf", "prov-convert", "weed", JupyterPython, Rclone, Xrootd, SoftIoc,
     ];
 
     private static readonly string s_tools = TestTools.Folder;

@@ -2,9 +2,26 @@ using Xunit;
 
 namespace Swarm.EndToEndTests.Tutorials;
 
-/// <summary>The tutorial that links an instrument to a cluster.</summary>
+/// <summary>The tutorials that link an instrument to a cluster.</summary>
 public sealed class InstrumentTutorialTests
 {
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", RequiresToolAttribute.SoftIoc)]
+    [Trait("Tier", "Full")]
+    public async Task A_model_steers_an_instrument()
+    {
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
+        await using TestHome home = new();
+        string conda = Path.GetDirectoryName(RequiresToolAttribute.Find(RequiresToolAttribute.SoftIoc))!;
+        string path = $"{SwarmBinary.Folder}:{conda}:{Environment.GetEnvironmentVariable("PATH")}";
+
+        await Tutorial.FollowAsync(
+            home, "steer-an-instrument", [new("SLURM_CONF", cluster.Configuration), new("PATH", path)]);
+
+        Assert.All(
+            Directory.GetFiles(Path.Combine(SwarmBinary.Repository, "campaigns", "peak")),
+            file => Assert.Equal(File.ReadAllText(file), File.ReadAllText(home.File($"empty/{Path.GetFileName(file)}"))));
+    }
+
     [RequiresTool("nats-server", "socat", "slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
     public async Task Instrument_to_cluster()
