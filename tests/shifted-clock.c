@@ -15,6 +15,11 @@
 #include <time.h>
 #include <unistd.h>
 
+// A process that gets no variables needs the name built in.
+#ifndef SHIFT_FILE
+#define SHIFT_FILE (getenv("SHIFTED_CLOCK") ?: "")
+#endif
+
 static volatile const int64_t *shift;
 static int (*kernel_clock)(clockid_t, struct timespec *);
 
@@ -56,7 +61,7 @@ static uintptr_t redirect(const Elf64_Ehdr *vdso) {
 }
 
 __attribute__((constructor)) static void begin(int argc, char **argv) {
-    int file = open(getenv("SHIFTED_CLOCK") ?: "", O_RDONLY);
+    int file = open(SHIFT_FILE, O_RDONLY);
     shift = mmap(NULL, sizeof *shift, PROT_READ, MAP_SHARED, file, 0);
     if (shift == MAP_FAILED) abort();
     close(file);

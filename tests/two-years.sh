@@ -60,10 +60,10 @@ live_until() {
 }
 
 "$repository/scripts/install-nats.sh" "$repository/artifacts/tools/nats-2.15"
-gcc -O2 -shared -fPIC -o clock.so "$repository/tests/shifted-clock.c"
+gcc -O2 -shared -fPIC -DSHIFT_FILE="\"$work/shift\"" -o clock.so "$repository/tests/shifted-clock.c"
 set_clock
-export LD_PRELOAD=$work/clock.so SHIFTED_CLOCK=$work/shift
-printf '#!/bin/bash\n%s\nexec %q "$@"\n' "$(declare -p LD_PRELOAD SHIFTED_CLOCK)" \
+export LD_PRELOAD=$work/clock.so
+printf '#!/bin/bash\n%s\nexec %q "$@"\n' "$(declare -p LD_PRELOAD)" \
   "$repository/artifacts/tools/nats-2.15/nats-server" >nats
 chmod +x nats
 mkdir -p "$state/repository"

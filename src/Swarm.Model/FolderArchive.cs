@@ -26,16 +26,14 @@ internal static class FolderArchive
         }
 
         BufferedStream buffer = new(to, BufferBytes);
-        TarWriter archive = new(buffer, TarEntryFormat.Gnu, leaveOpen: true);
-        await using (archive.ConfigureAwait(false))
+        await using (TarWriter archive = new(buffer, TarEntryFormat.Gnu, leaveOpen: true))
         {
             foreach (string path in entries)
             {
-                await archive.WriteEntryAsync(path, Path.GetRelativePath(folder, path), cancellationToken)
-                    .ConfigureAwait(false);
+                await archive.WriteEntryAsync(path, Path.GetRelativePath(folder, path), cancellationToken);
             }
         }
 
-        await buffer.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await buffer.FlushAsync(cancellationToken);
     }
 }

@@ -10,6 +10,12 @@ internal sealed record ServiceUse(string Name, ServiceRole Role, ServiceRecovery
     /// <summary>The socket on which a service takes calls, in its working directory.</summary>
     internal const string Socket = ".swarm-service";
 
+    /// <summary>The checkpoint of a replayable service.</summary>
+    internal const string State = ".swarm-state";
+
+    /// <summary>The variable that lets a service save its <see cref="State"/>.</summary>
+    internal const string ReplayVariable = "SWARM_REPLAY";
+
     /// <summary>What precedes 1 and 2 in the names of the files with a call's standard output and error.</summary>
     internal const string Printed = ".swarm-printed-";
 

@@ -20,7 +20,8 @@ internal static class ServiceValidator
             yield return ("a service and its calls run on an agent's own host", "remove By");
         }
 
-        if (activity is not { Hook: null, IsRepeatable: false, IsIntermediate: false, Checkpoint: null }
+        if (activity is not { Hook: null, IsRepeatable: false, IsIntermediate: false }
+            or { Checkpoint.Paths: not [ServiceUse.State] } or { Checkpoint: not null, Service.IsHost: false }
             or not { WorkingDirectory: null, OutputDirectory: null, Automatic: AutomaticLimits.None }
             or not { StandardInput: null, StandardOutput: null, StandardError: null, FailurePatterns: [] })
         {

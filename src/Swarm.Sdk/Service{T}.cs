@@ -25,7 +25,12 @@ public sealed class Service<T> : IAsyncDisposable
     /// Declares that its calls alone make its state, and act on nothing else. If it is lost, a new object gets the
     /// completed calls again, except those marked <c>ReadOnly()</c>.
     /// </summary>
-    public Service<T> Replayable() => Recover(ServiceRecovery.Replay);
+    /// <remarks>
+    /// The replay begins at a checkpoint if the class has the public methods <c>void SaveCheckpoint(string folder)</c>
+    /// and <c>void LoadCheckpoint(string folder)</c>, or in Python <c>save_checkpoint</c> and <c>load_checkpoint</c>.
+    /// </remarks>
+    public Service<T> Replayable() => Recover(ServiceRecovery.Replay).Configure(activity => activity
+        .Env(ServiceUse.ReplayVariable, "1").Checkpoint(ServiceUse.State).CheckpointEvery(TimeSpan.FromMinutes(1)));
 
     /// <inheritdoc cref="Activity.On"/>
     public Service<T> On(string place) => Configure(activity => activity.On(place));
@@ -66,7 +71,13 @@ public sealed class Service<T> : IAsyncDisposable
 
     private Service<T> Recover(ServiceRecovery recovery)
     {
+        // The usual lease grows with the time that an activity has run, but a service is mostly idle.
         Draft.Recovery = recovery;
+        if (Draft.Host.Lease == ServiceDraft.StatefulLease)
+        {
+            Activity.Lease(TimeSpan.FromSeconds(20));
+        }
+
         return Configure(activity => activity.Retry(Restarts));
     }
 }

@@ -10,7 +10,7 @@ internal sealed class GroupAccumulator(string name, string plugin, long nowMicro
     private readonly List<long> _peaks = [];
     private ActivityCounts _activities;
     private AttemptCounts _attempts;
-    private long _busy, _badput, _staging, _cpu, _staged, _output, _read, _written;
+    private long _busy, _badput, _staging, _cpu, _reservedCpu, _staged, _output, _read, _written;
     private double _reservedCoreMicros;
 
     internal void Add(TracedActivity activity) => _activities = _activities.Plus(activity);
@@ -54,6 +54,12 @@ internal sealed class GroupAccumulator(string name, string plugin, long nowMicro
             if (usage.CpuMicros > 0)
             {
                 _cpu = Saturating.Add(_cpu, usage.CpuMicros);
+            }
+
+            // A campaign's program and a service reserve no core.
+            if (usage.CpuMicros > 0 && activity is { Name: not ProgramActivity.Name, Definition.Needs.Cores: > 0 })
+            {
+                _reservedCpu = Saturating.Add(_reservedCpu, usage.CpuMicros);
                 _reservedCoreMicros += figures.RunMicros * activity.Definition.Needs.Cores;
             }
         }
@@ -70,7 +76,7 @@ internal sealed class GroupAccumulator(string name, string plugin, long nowMicro
         BadputMicros = _badput,
         StagingMicros = _staging,
         CpuMicros = _cpu,
-        CpuEfficiency = _reservedCoreMicros > 0 ? _cpu / _reservedCoreMicros : null,
+        CpuEfficiency = _reservedCoreMicros > 0 ? _reservedCpu / _reservedCoreMicros : null,
         StagedBytes = _staged,
         OutputBytes = _output,
         ReadBytes = _read,

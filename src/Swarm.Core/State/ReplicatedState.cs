@@ -274,12 +274,13 @@ internal sealed partial class ReplicatedState
         if (Views.Protocol >= ProtocolVersion.CampaignEnds)
         {
             // The end of a campaign frees its instruments, and the next activity in their queue may fail at once.
+            // A call whose turn has come may join such a queue.
             do
             {
                 EndCampaigns(settled, result);
                 settled = result.Changes.Count;
-                Ledger.Instruments.Settle(BrokerMicros, result);
                 Ledger.Services.Settle(result);
+                Ledger.Instruments.Settle(BrokerMicros, result);
                 Ledger.AssignChecks(result);
             }
             while (settled < result.Changes.Count);

@@ -27,6 +27,12 @@ internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList
             };
         }
 
+        if (FunctionCalls.IsPython(activity.Arguments) && activity.Service?.IsCall != true)
+        {
+            (string home, string module) = ModuleOf(activity.Arguments[1].Split(':')[0]);
+            activity = WithFiles(activity, home, home, ImportsOf($"{home}:{module}", home, [module]));
+        }
+
         foreach (ActivityInput script in activity.Inputs)
         {
             if (script.Ref is DataRef.Relative { Path: var path } && path.EndsWith(Extension, StringComparison.Ordinal)
@@ -42,13 +48,9 @@ internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList
     // Another .py file may be data, and its neighbours must not appear in the workspace.
     private static bool IsRunBy(ActivitySpec activity, string name)
     {
-        if (FunctionCalls.IsPython(activity.Arguments))
-        {
-            return activity.Arguments[1].Split(':')[0] is var file && (file == name || file == $"./{name}");
-        }
-
         string command = string.Join(' ', activity.Arguments.Concat(activity.Options.Values));
-        return command.IndexOf("python", StringComparison.Ordinal) is >= 0 and int interpreter
+        return !FunctionCalls.IsPython(activity.Arguments)
+            && command.IndexOf("python", StringComparison.Ordinal) is >= 0 and int interpreter
             && command.IndexOf(name, interpreter, StringComparison.Ordinal) >= 0;
     }
 
@@ -94,25 +96,46 @@ internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList
         return activity with { Inputs = [.. activity.Inputs, .. added] };
     }
 
-    // The paths are relative to the script's folder.
-    private SortedSet<string> ImportsOf(string script)
+    // The folder from which Python imports the file or module of a function, and the name that it has there.
+    private (string Home, string Module) ModuleOf(string target)
     {
-        if (_imports.TryGetValue(script, out SortedSet<string>? files))
+        if (!target.EndsWith(Extension, StringComparison.Ordinal))
+        {
+            return ("", target);
+        }
+
+        string path = target.StartsWith("./", StringComparison.Ordinal) ? target[2..] : target;
+        string home = FolderOf(path);
+        while (home.Length > 0 && File.Exists(Path.Combine(folder.Resolve(home), "__init__.py")))
+        {
+            home = FolderOf(home);
+        }
+
+        return (home, path[home.Length..^Extension.Length].TrimStart('/').Replace('/', '.'));
+    }
+
+    private SortedSet<string> ImportsOf(string script) => _imports.GetValueOrDefault(script)
+        ?? ImportsOf(script, FolderOf(script), ModulesIn(Read(folder.Resolve(script))));
+
+    // The paths are relative to the folder from which the modules are imported.
+    private SortedSet<string> ImportsOf(string key, string from, IEnumerable<string> imported)
+    {
+        if (_imports.TryGetValue(key, out SortedSet<string>? files))
         {
             return files;
         }
 
-        files = _imports[script] = new SortedSet<string>(StringComparer.Ordinal);
-        string home = folder.Resolve(FolderOf(script));
+        files = _imports[key] = new SortedSet<string>(StringComparer.Ordinal);
+        string home = folder.Resolve(from);
         HashSet<string> modules = new(StringComparer.Ordinal);
-        Queue<string> unread = new([folder.Resolve(script)]);
-        while (unread.TryDequeue(out string? source))
+        Queue<IEnumerable<string>> unread = new([imported]);
+        while (unread.TryDequeue(out IEnumerable<string>? names))
         {
-            foreach (string file in ModulesIn(Read(source)).Where(modules.Add).SelectMany(one => FilesOf(one, home)))
+            foreach (string file in names.Where(modules.Add).SelectMany(one => FilesOf(one, home)))
             {
                 if (RefPath.IsPlain(file) && files.Add(file) && file.EndsWith(Extension, StringComparison.Ordinal))
                 {
-                    unread.Enqueue(Path.Combine(home, file));
+                    unread.Enqueue(ModulesIn(Read(Path.Combine(home, file))));
                 }
             }
         }

@@ -5,6 +5,9 @@ internal sealed class ServiceDraft
 {
     private Part? _last;
 
+    /// <summary>How long a service that cannot start again is awaited when its host is unreachable.</summary>
+    internal static TimeSpan StatefulLease => TimeSpan.FromMinutes(10);
+
     /// <summary>The draft of its process.</summary>
     internal required ActivityDraft Host { get; init; }
 
@@ -23,6 +26,11 @@ internal sealed class ServiceDraft
         if (role != ServiceRole.End)
         {
             step.Needs = new(0, null, 0);
+        }
+
+        if (role == ServiceRole.Host)
+        {
+            step.Lease = StatefulLease;
         }
 
         if (role == ServiceRole.Change)

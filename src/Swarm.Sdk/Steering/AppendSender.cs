@@ -226,7 +226,7 @@ internal sealed class AppendSender
                 HasCleanUp = _keepsSeen && CleanUpScan.HasAny,
                 CleanUps = _keepsSeen ? _closing?.CleanUps ?? [] : [],
                 Stops = _mustStop,
-                Message = _mustStop ? _refusal!.Message : _closing?.Message ?? "",
+                Message = _mustStop ? _refusal!.Message.ReplaceLineEndings(" ") : _closing?.Message ?? "",
             };
             (TaskCompletionSource stored, _stored) = (_stored, NewSignal());
             (_mustTakeOver, _mustStop) = (_mustTakeOver && !isFree, false);

@@ -212,6 +212,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             if (IsNight()) await EchoAsync("night");
             string shift = DateTime.Now.Hour < 12 ? "early" : "late"; // refused
             await c.Step("shift").Bash($"echo {shift}");
+            await c.Step("hole").Bash($"echo {await Task.FromResult(DateTime.Now.Hour)}"); // refused
             IEnumerable<int> Hours() { yield return DateTime.Now.Hour; } // refused
             await c.Step("hours").Run("echo", Hours().First());
             """);

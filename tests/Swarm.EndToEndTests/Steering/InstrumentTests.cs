@@ -10,6 +10,29 @@ namespace Swarm.EndToEndTests.Steering;
 public sealed class InstrumentTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
+    public async Task A_canceled_call_keeps_the_instrument_until_its_method_has_returned()
+    {
+        await using TestSwarm swarm = await StartAsync();
+        (string moving, string go) = (swarm.Home.File("moving"), swarm.Home.File("go"));
+        CommandResult run = await RunAsync(swarm.Home, $$"""
+            var stage = c.Service("stage").Create(() => new object()).Uses("tem");
+            var move = c.Step("move").Call(stage, _ =>
+            {
+                File.WriteAllText("{{moving}}", "");
+                SpinWait.SpinUntil(() => File.Exists("{{go}}"));
+                File.Delete("{{moving}}");
+            });
+            await c.Step("moving").Run("sh", "-c", "until [ -e {{moving}} ]; do sleep 0.1; done");
+            move.Cancel();
+            var read = c.Step("read").Run("test", "!", "-e", "{{moving}}").Uses("tem");
+            await c.Step("let-go").Run("sh", "-c", "sleep 1; touch {{go}}");
+            await read;
+            """);
+
+        run.AssertSuccess();
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Campaigns_that_share_a_stage_read_only_at_their_own_positions()
     {
         await using TestSwarm swarm = await StartAsync();

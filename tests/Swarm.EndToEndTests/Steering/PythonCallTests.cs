@@ -79,6 +79,22 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             LinesOf(run.AssertSuccess()));
     }
 
+    [RequiresTool("nats-server", "python3")]
+    public async Task A_function_of_a_package_is_named_by_its_file_or_its_module()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        swarm.Home.File("lab/__init__.py", "");
+        swarm.Home.File("lab/units.py", "TURN = 1j");
+        swarm.Home.File("lab/core.py", "from .units import TURN\ndef turn(z): return z * TURN");
+
+        CommandResult run = await RunAsync(swarm.Home, """
+            var once = c.Step("file").Call<System.Numerics.Complex>("lab/core.py:turn", 2);
+            Console.WriteLine($"= {(await c.Step("module").Call<System.Numerics.Complex>("lab.core:turn", once)).Real}");
+            """);
+
+        Assert.Equal(["= -2"], LinesOf(run.AssertSuccess()));
+    }
+
     [RequiresTool("nats-server", NumPy)]
     public async Task Arrays_of_any_size_meet_NumPy()
     {

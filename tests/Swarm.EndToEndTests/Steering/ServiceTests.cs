@@ -128,6 +128,60 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         Assert.Contains("without the state of its earlier calls", lost.Output + lost.Error);
     }
 
+    [RequiresTool("nats-server", "python3")]
+    public async Task A_replay_begins_at_the_checkpoint_of_a_class_that_can_save_one()
+    {
+        TestSwarm swarm = await UseCounterAsync();
+        swarm.Home.File("saving.py", """
+            import pathlib, counter
+            class Counter(counter.Counter):
+                def add(self, n):
+                    counter.note("python %d" % n)
+                    self.total += n
+                def save_checkpoint(self, folder): pathlib.Path(folder, "total").write_text(str(self.total))
+                def load_checkpoint(self, folder): self.total = int(pathlib.Path(folder, "total").read_text())
+            """);
+        CommandResult run = await RunAsync(swarm.Home, $$"""
+            var python = c.Service("python").Python("saving.py:Counter", 0).Replayable();
+            await c.Step("python-add").Call(python, "add", 5);
+            await c.Step("python-end").Run("kill", await c.Step("python-id").Call<int>(python, "process").ReadOnly());
+            Console.WriteLine($"= {await c.Step("python-total").Call<int>(python, "total")}");
+            var sharp = c.Service("sharp").Create(() => new Counter()).Replayable();
+            await c.Step("add").Call(sharp, it => it.Add(7));
+            await c.Step("end").Run("kill", await c.Step("id").Call(sharp, _ => Environment.ProcessId).ReadOnly());
+            Console.WriteLine($"= {await c.Step("total").Call(sharp, it => it.Total)}");
+
+            class Counter
+            {
+                public int Total;
+                public void Add(int n) { File.AppendAllText("{{swarm.ExecutionLog}}", "sharp\n"); Total += n; }
+                public void SaveCheckpoint(string folder) => File.WriteAllText($"{folder}/total", $"{Total}");
+                public void LoadCheckpoint(string folder) => Total = int.Parse(File.ReadAllText($"{folder}/total"));
+            }
+            """);
+
+        Assert.Equal(["= 5", "= 7"], LinesOf(run.AssertSuccess()));
+        Assert.Equal(["made", "python 5", "made", "sharp"], swarm.Executions());
+    }
+
+    [RequiresTool("nats-server", "python3")]
+    public async Task After_an_edit_of_its_class_the_past_calls_of_a_service_stand()
+    {
+        TestSwarm swarm = await UseCounterAsync();
+        static string Program(string bug) => $$"""
+            var scope = c.Service("scope").Python("counter.py:Counter", 0).Stateless();
+            await c.Step("first").Call<int[]>(scope, "expose", 1).AtMostOnce();
+            {{bug}}
+            await c.Step("second").Call<int[]>(scope, "expose", 2).AtMostOnce();
+            """;
+        Assert.Equal(ExitCode.Failed, (await RunAsync(swarm.Home, Program("throw new Exception();"))).ExitCode);
+        File.AppendAllText(swarm.Home.File("counter.py"), "\n# edited\n");
+
+        (await RunAsync(swarm.Home, Program(""), "--continue")).AssertSuccess();
+
+        Assert.Equal(["made", "exposed 1", "made", "exposed 2"], swarm.Executions());
+    }
+
     [RequiresTool("nats-server", "python3", "bwrap")]
     public async Task A_service_in_a_sandbox_gets_and_gives_files()
     {

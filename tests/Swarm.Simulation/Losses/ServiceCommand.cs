@@ -12,6 +12,7 @@ public sealed class ServiceCommand
     private static readonly Dictionary<string, Action<ServiceCommand>> s_cases = new()
     {
         ["order"] = one => one.Order(),
+        ["instrument"] = one => one.AtInstrument(),
         ["busy"] = one => one.Busy(),
         ["lost"] = one => one.Lost(),
         ["moved"] = one => one.Moved(),
@@ -21,7 +22,7 @@ public sealed class ServiceCommand
 
     private ServiceCommand()
     {
-        Capabilities offer = new(["noop", "function"], [], [], new Resources(1000), 1000);
+        Capabilities offer = new(["noop", "function"], [new InstrumentUse("tem").Tag], [], new Resources(1000), 1000);
         _simulator = new(1, new SimOptions
         {
             Scale = new SimScale(4, 4, 1, 1, 0),
@@ -82,6 +83,13 @@ public sealed class ServiceCommand
 
         _simulator.Rest(40_000_000);
         program.Expect(("last", Completed), ("brain", Completed));
+    }
+
+    private void AtInstrument()
+    {
+        SimProgram program = Open();
+        program.Add([.. Enumerable.Range(0, 10).Select(i => Call($"n{i}", 0.01) with { Instrument = new("tem") })]);
+        program.Expect(("n9", Completed));
     }
 
     private void Busy()

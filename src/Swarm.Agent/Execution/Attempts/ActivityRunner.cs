@@ -177,6 +177,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         ServeProgram = ServeProgram,
         QueryServices = QueryServices,
+        Stopping = _stopToken,
     };
 
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>

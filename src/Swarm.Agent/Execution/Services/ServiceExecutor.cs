@@ -16,6 +16,7 @@ namespace Swarm.Agent.Execution.Services;
 internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession session) : IExecutor
 {
     private static readonly TimeSpan s_maxPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_notePause = TimeSpan.FromSeconds(1);
 
     private readonly List<string> _warnings = [];
     private (RunOrder Service, ServiceLink Link)? _ready;
@@ -59,7 +60,20 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
         (RunOrder service, ServiceLink link) = _ready!.Value;
         await using ServicePrograms programs = new(attempt, service, link);
         PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
-        PluginOutcome outcome = (await session.CallAsync(request, cancellationToken))!;
+        PluginOutcome outcome;
+        try
+        {
+            outcome = (await session.CallAsync(request, cancellationToken))!;
+        }
+        catch (OperationCanceledException) when (attempt.Spec.Instrument is not null)
+        {
+            // A canceled method goes on, and the instrument's next user waits for this attempt. The service greets
+            // again when the method has returned.
+            link.Dispose();
+            (await ServiceLink.TryOpenAsync(WorkspaceOf(service), attempt.Services.Stopping))?.Dispose();
+            throw;
+        }
+
         if (programs.IsLost || outcome.Code == ErrorCode.TimedOut)
         {
             await AwaitEndAsync(service, cancellationToken);
@@ -137,7 +151,15 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
                 throw new StagingEndedException(Lost("has ended"));
             }
 
-            if (await ServiceLink.TryOpenAsync(WorkspaceOf(service), cancellationToken) is { } link)
+            Task<ServiceLink?> opening = ServiceLink.TryOpenAsync(WorkspaceOf(service), cancellationToken);
+            await ((Task)opening).WaitAsync(s_notePause, attempt.Services.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!opening.IsCompleted)
+            {
+                await attempt.ReportStagingAsync($"{Name} is still busy with a call that was interrupted");
+            }
+
+            if (await opening is { } link)
             {
                 return (service, link, logged);
             }

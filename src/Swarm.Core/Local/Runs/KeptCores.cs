@@ -35,7 +35,7 @@ internal sealed class KeptCores(ReplicatedState state)
 
     internal void OnAssigned(RunOrder order)
     {
-        if (order.Reuse is null)
+        if (order is { Reuse: null, Spec.Service: null })
         {
             _ended.Remove(order.Activity.Campaign);
         }
@@ -94,7 +94,8 @@ internal sealed class KeptCores(ReplicatedState state)
     // The log may not have the result of its last run yet.
     private bool IsBetweenSteps(CampaignRecord campaign, int last) =>
         (state.Ledger.Ready.Shares.Find(campaign.Graph.Id)?.Own.Open ?? 0)
-            <= new[] { last, campaign.Graph.Program }.Count(i => i >= 0 && campaign.Activities[i].State.IsOpen());
+            <= new[] { last, campaign.Graph.Program }.Count(i => i >= 0 && campaign.Activities[i].State.IsOpen())
+                + state.Ledger.Services.Hosts.Count(host => host.Campaign == campaign.Graph.Id);
 
     private bool IsNeededByOtherWork(Member own) => state.Ledger.Ready.ScanAll().Activities.Take(MaxScanned).Any(
         ready => !_ended.ContainsKey(ready.Campaign) && state.Ledger.Find(ready.Campaign) is { } campaign

@@ -298,11 +298,11 @@ internal sealed class ReuseFinder(
                 ? $"its program has awaited '{Printable.Of(effect.Cause)}' before it, which ran again" : null;
     }
 
-    // It does not matter how the service itself has ended.
+    // It does not matter how the service itself has ended. After an edit, its past calls stand like any step.
     private bool HasSameState(CampaignRecord campaign, ServiceUse use, CampaignRecord earlier) =>
         campaign.Graph.TryFind(use.Name, out int host) && earlier.Graph.TryFind(use.Name, out int old)
-        && new Fingerprint(campaign, host, protocol(), isForResume: true)
-            .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true))
+        && (PastOf(campaign) == earlier || new Fingerprint(campaign, host, protocol(), isForResume: true)
+            .Matches(new Fingerprint(earlier, old, protocol(), isForResume: true)))
         && HasSameEffect(campaign, use.Previous, earlier);
 
     // Repeating an unchanged set-up restores the effect that it had.

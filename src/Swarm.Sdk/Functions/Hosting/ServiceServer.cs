@@ -16,7 +16,8 @@ internal sealed class ServiceServer(CodeContext code, object service)
     private readonly string _home = Environment.CurrentDirectory;
     private readonly string? _code = Environment.GetEnvironmentVariable(FunctionCalls.CodeVariable)?.Split('-')[0];
     private readonly int[] _streams = [Duplicate(1), Duplicate(2)];
-    private int _changed = -1;
+    private readonly ServiceState _state = new(service, Environment.CurrentDirectory);
+    private int _changed;
     private int _answered = -1;
     private byte[] _answer = [];
 
@@ -25,6 +26,7 @@ internal sealed class ServiceServer(CodeContext code, object service)
     /// <summary>Serves until a signal ends the process.</summary>
     internal void Run()
     {
+        _changed = _state.Restore();
         using PosixSignalRegistration stop = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => DisposeObject());
         using Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         listener.Bind(new UnixDomainSocketEndPoint(ServiceUse.Socket));
@@ -65,6 +67,7 @@ internal sealed class ServiceServer(CodeContext code, object service)
         else
         {
             string[] inputs = Receive(link, hasFiles);
+            _state.Save(_changed);
             (_changed, _answered) = (isChange ? index : _changed, -1);
             string[] printed = [Redirect(1), Redirect(2)];
             hasFailed = !Call([.. Encoding.UTF8.GetString(text).Split('\0').Skip(1).Select(one => one.Split('=', 2))]);

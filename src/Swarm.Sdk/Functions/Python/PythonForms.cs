@@ -52,6 +52,8 @@ internal sealed class PythonForms
                 return new JsonObject { ["future"] = OfArgument(type.GenericTypeArguments[0]) };
             case ShapeKind.Collection:
                 return OfCollection(shape.Usual, isResult);
+            case ShapeKind.Object when type == typeof(System.Numerics.Complex):
+                return "complex";
             case ShapeKind.Object when isResult && (shape.IsOpen || type.IsAbstract || shape.Recipe is not null):
                 throw new UnsendableException(
                     $"Python cannot know which {NameOf(type)} to make", "use a record, JsonElement or PythonObject");

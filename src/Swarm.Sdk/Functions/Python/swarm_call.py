@@ -27,13 +27,15 @@ import socket
 import struct
 import sys
 import tarfile
+import tempfile
 import threading
+import time
 import traceback
 import typing
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-VALUE, ATTACHMENTS = "value.json", "value.json.files"
+VALUE, ATTACHMENTS, STATE = "value.json", "value.json.files", ".swarm-state"
 MAX_LOGGED_BYTES, MAX_INLINE_ITEMS = 2048, 4096
 CODES = {"<f8": "d", "<f4": "f", "<f2": "e", "<i8": "q", "<i4": "i", "<i2": "h", "|i1": "b",
          "<u8": "Q", "<u4": "I", "<u2": "H", "|u1": "B", "|b1": "?"}
@@ -161,6 +163,8 @@ class Reader:
             return {self.value(name, key): self.value(part, item) for name, part in data.items()}
         if kind == "tuple":
             return tuple(self.value(data[name], part) for name, part in form[kind].items())
+        if kind == "complex":
+            return complex(float(data["m_real"]), float(data["m_imaginary"]))
         if kind == "time":
             # Before Python 3.11, the parser takes neither a Z nor seven digits.
             text = re.sub(r"\.(\d+)", lambda digits: "." + digits[1].ljust(6, "0")[:6], data)
@@ -289,6 +293,8 @@ class Writer:
             return number(value, kind)
         if kind == "json":
             return json.loads(json.dumps(value, default=loosen, allow_nan=False))
+        if kind == "complex":
+            return {"m_real": number(value.real, "<f8"), "m_imaginary": number(value.imag, "<f8")}
         if kind == "time":
             return value.isoformat()
         if kind == "file":
@@ -321,6 +327,8 @@ class Writer:
 
     def array(self, value: Any, item: Any, rank: int, place: str) -> Any:
         is_numeric = isinstance(item, str) and item in CODES
+        if hasattr(value, "filled") and numpy().ma.is_masked(value):
+            fail("it has masked items; call its method filled")
         if is_numeric and hasattr(value, "__array__"):
             array = numpy().asarray(value)
             if array.ndim != rank:
@@ -401,12 +409,22 @@ class Function:
 
     def __call__(self, *values: Any, **keywords: Any) -> Any:
         result = self.function(*values, **keywords)
-        return event_loop().run_until_complete(result) if inspect.iscoroutine(result) else result
+        if not inspect.iscoroutine(result):
+            return result
+        return importlib.import_module("asyncio").run_coroutine_threadsafe(result, event_loop()).result()
 
 
 @functools.cache
 def event_loop() -> Any:
-    return importlib.import_module("asyncio").new_event_loop()
+    """It has a thread of its own, so that the tasks of a service go on between its calls."""
+    def run() -> None:
+        while True:
+            with contextlib.suppress(SystemExit, KeyboardInterrupt):
+                loop.run_forever()
+
+    loop = importlib.import_module("asyncio").new_event_loop()
+    threading.Thread(target=run, daemon=True).start()
+    return loop
 
 
 class Host:
@@ -417,20 +435,23 @@ class Host:
         self.item: list[Any] = []
         self.service: Any = None
         self.changed, self.answered, self.last_answer = -1, -1, b""
+        self.saved, self.next_save = -1, 0.0
 
     def find(self, call: dict[str, Any]) -> Any:
         module, name = call["python"], call["name"]
         if not module:
             found = functools.reduce(getattr, name.split("."), self.service)
             return found if callable(found) else lambda: found
+        folder = self.home
         if module.endswith(".py"):
             folder, module = os.path.split(os.path.join(self.home, module[:-3]))
             while os.path.exists(os.path.join(folder, "__init__.py")) and folder != self.home:
                 folder, package = os.path.split(folder)
                 module = f"{package}.{module}"
-            if folder not in sys.path:
-                sys.path.insert(0, folder)
-                sys.modules.pop(module, None)  # The file may be named like a module that this program has imported.
+        if folder not in sys.path:
+            sys.path.insert(0, folder)
+            if os.path.exists(os.path.join(folder, module + ".py")):
+                sys.modules.pop(module, None)  # It may be named like a module that this program has imported.
         return functools.reduce(getattr, name.split("."), importlib.import_module(module))
 
     def run(self) -> bytes | None:
@@ -521,6 +542,9 @@ class Host:
 
     def listen(self) -> None:
         """Runs one call after the other on the object of a service (docs/design/services.md)."""
+        if os.path.isdir(STATE) and os.listdir(STATE):
+            self.changed = self.saved = max(map(int, os.listdir(STATE)))
+            self.service.load_checkpoint(os.path.abspath(f"{STATE}/{self.saved}"))
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         listener = socket.socket(socket.AF_UNIX)
         listener.bind(os.environ["SWARM_SERVICE"])
@@ -534,6 +558,17 @@ class Host:
                     with link.makefile("rwb") as stream:
                         self.take_call(stream)
 
+    def save(self) -> None:
+        """Saves the object if its class can, in at most a twentieth of the time. Its state agrees with the log now."""
+        start, save = time.monotonic(), getattr(self.service, "save_checkpoint", None)
+        if "SWARM_REPLAY" not in os.environ or save is None or self.changed == self.saved or start < self.next_save:
+            return
+        draft = tempfile.mkdtemp(prefix=STATE, dir=self.home)
+        save(draft)
+        os.renames(draft, f"{STATE}/{self.changed}")
+        shutil.rmtree(f"{STATE}/{self.saved}", ignore_errors=True)
+        self.saved, self.next_save = self.changed, start + 1 + 20 * (time.monotonic() - start)
+
     def take_call(self, link: Any) -> None:
         index, is_change, has_files, length = struct.unpack("<i??i", read_exactly(link, 10))
         variables = dict(pair.split("=", 1) for pair in read_exactly(link, length).decode().split("\0")[1:])
@@ -541,6 +576,7 @@ class Host:
         if index != self.answered:
             self.answered = -1
             inputs = receive(link, folder, has_files)
+            self.save()
             self.changed = index if is_change else self.changed
             with entered(folder, {**variables, "SWARM_OUTPUTDIR": folder}), captured(1), captured(2):
                 self.last_answer = self.answer() or b""
@@ -640,3 +676,4 @@ if __name__ == "__main__":
         sys.exit(1)
     if "SWARM_SERVICE" in os.environ:
         host.listen()
+        sys.exit(128 + signal.SIGTERM)

@@ -10,6 +10,7 @@ internal static class ProgramCalls
 
     /// <summary>Whether its arguments shape the campaign's steps.</summary>
     internal static bool IsDecision(MethodBase call) => Steers(call) || IsStep(call.DeclaringType)
+        || call.DeclaringType == typeof(StepScript)
         || (call.DeclaringType == typeof(Campaign) && !call.IsSpecialName && call is MethodInfo { ReturnType: var made }
             && (made == typeof(StepBuilder) || IsStep(made)));
 
