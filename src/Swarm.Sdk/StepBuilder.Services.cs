@@ -63,7 +63,8 @@ public sealed partial class StepBuilder
         AddTo(service, ServiceRole.End, name => _campaign.Add(new ActivityDraft(name, "noop")));
 
     private Activity AddService(CallDraft create) =>
-        AddTo(null, ServiceRole.Host, name => _campaign.AddCall(name, create)).Env(ServiceUse.Variable, ServiceUse.Socket);
+        AddTo(null, ServiceRole.Host, name => _campaign.AddCall(name, create))
+            .Env(ServiceUse.Variable, ServiceUse.Socket);
 
     private Activity AddCallOf<TFunction>(ServiceDraft service, TFunction call, object?[]? arguments = null)
         where TFunction : Delegate => AddCallOf(

@@ -279,7 +279,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             int Seeded(int? given = null) => (given is { } some ? new Random(some) : new Random()).Next();
             int LeftOut(int? given = null) => (given is { } some ? new Random(some) : new Random()).Next(); // refused
 
-            class Given(Random? from = null) { readonly Random _from = from ?? Random.Shared; public int Next() => _from.Next(); }
+            class Given(Random? from = null) { Random _r = from ?? Random.Shared; public int Next() => _r.Next(); }
             """);
 
         AssertRefusedAtItsMarks(swarm, run);

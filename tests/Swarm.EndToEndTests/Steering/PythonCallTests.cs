@@ -50,7 +50,8 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         CommandResult run = await RunAsync(swarm.Home, """
             var spot = c.Step("start").Call(() => new Spot(1, 0.5, Kind.DarkField, null));
             var moved = c.Step("move").Call<Spot>("science.py:move", spot, new Keywords(new { by = 2 }));
-            Console.WriteLine($"= {await c.Step("back").Call(one => $"{one.X} {one.DwellTime} {one.Near!.Kind}", moved)}");
+            var back = c.Step("back").Call(one => $"{one.X} {one.DwellTime} {one.Near!.Kind}", moved);
+            Console.WriteLine($"= {await back}");
             Console.WriteLine($"= {await c.Step("loose").Call<string>("science.py:loose", await moved)}");
             Console.WriteLine($"= {await c.Step("total").Call<double>("science.py:total", new[] { spot, moved })}");
             var model = c.Step("fit").Call<PythonObject>("science.py:fit", 3);
@@ -89,7 +90,8 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         CommandResult run = await RunAsync(swarm.Home, """
             var once = c.Step("file").Call<System.Numerics.Complex>("lab/core.py:turn", 2);
-            Console.WriteLine($"= {(await c.Step("module").Call<System.Numerics.Complex>("lab.core:turn", once)).Real}");
+            var twice = await c.Step("module").Call<System.Numerics.Complex>("lab.core:turn", once);
+            Console.WriteLine($"= {twice.Real}");
             """);
 
         Assert.Equal(["= -2"], LinesOf(run.AssertSuccess()));
@@ -112,7 +114,8 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
                 frame[1, 2] = 1.5f;
                 var turned = c.Step("turn", size).Call<float[,]>("arrays.py:turn", frame).Configure(Debian);
                 var kind = c.Step("kind", size).Call<string>("arrays.py:kind", turned).Configure(Debian);
-                Console.WriteLine($"= {(await turned)[2, 1]} {await c.Step("read", size).Call(a => a[2, 1], turned)} {await kind}");
+                var read = c.Step("read", size).Call(a => a[2, 1], turned);
+                Console.WriteLine($"= {(await turned)[2, 1]} {await read} {await kind}");
             }
 
             static void Debian(Activity step) => step.With("python", "/usr/bin/python3");
@@ -144,9 +147,10 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             static async Task ShowAsync<T>(Future<T> future)
             {
                 try { await future; }
-                catch (FunctionException e) { Console.WriteLine($"= {e.TypeName} {e.Location} {e.Message.ReplaceLineEndings(" ")}"); }
+                catch (FunctionException e) { Console.WriteLine($"= {e.TypeName} {e.Location} {Line(e)}"); }
             }
 
+            static string Line(Exception e) => e.Message.ReplaceLineEndings(" ");
             record Point(double X);
             """);
 

@@ -24,7 +24,8 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             catch (FunctionException e) { Console.WriteLine($"= {e.TypeName}"); }
             var file = Result("text.txt");
             c.Step("save").Call(text, it => File.WriteAllText(file.Path, it.All));
-            Console.WriteLine($"= {await c.Step("all").Call(text, it => { Console.WriteLine("printed"); return it.All; })}");
+            var all = c.Step("all").Call(text, it => { Console.WriteLine("printed"); return it.All; });
+            Console.WriteLine($"= {await all}");
             Console.WriteLine($"= {(await c.Step("large").Call(text, it => new double[100_000])).Length}");
 
             class Text(string start)
@@ -188,7 +189,8 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         TestSwarm swarm = await solo.UseAsync();
         swarm.Home.File("words.txt", "one two");
         CommandResult run = await RunAsync(swarm.Home, """
-            var files = c.Service("files").Python("importlib:import_module", "shutil").Configure(a => a.With("sandbox", "yes"));
+            var files = c.Service("files").Python("importlib:import_module", "shutil")
+                .Configure(a => a.With("sandbox", "yes"));
             var copy = await c.Step("copy").Call<FileInfo>(files, "copy", new UserFile("words.txt"), "copy.txt");
             Console.WriteLine($"= {File.ReadAllText(copy.FullName)}");
             """);

@@ -19,7 +19,8 @@ public sealed class InstrumentTutorialTests
 
         Assert.All(
             Directory.GetFiles(Path.Combine(SwarmBinary.Repository, "campaigns", "peak")),
-            file => Assert.Equal(File.ReadAllText(file), File.ReadAllText(home.File($"empty/{Path.GetFileName(file)}"))));
+            file => Assert.Equal(
+                File.ReadAllText(file), File.ReadAllText(home.File($"empty/{Path.GetFileName(file)}"))));
     }
 
     [RequiresTool("nats-server", "socat", "slurmctld", "slurmd", "munged", "sbatch")]

@@ -29,6 +29,7 @@ public sealed class ServiceCommand
             Scenario = new Scenario("services", [offer with { Plugins = ["noop"] }, offer, offer, offer], []),
             IsUserSteady = true,
             HasSnapshots = true,
+            HasRealId = true,
             Plan = FaultPlan.None,
         });
         World.Begin();
@@ -43,6 +44,19 @@ public sealed class ServiceCommand
     /// <summary>Runs one case.</summary>
     /// <exception cref="SimulationException">A checker failed, or the case has another result.</exception>
     public static void Run(string name) => s_cases[name](new ServiceCommand());
+
+    /// <summary>A run whose snapshots have a hold, a queue for its instrument, and calls that wait.</summary>
+    public static Simulator WithWaitingCalls()
+    {
+        ServiceCommand run = new();
+        ActivitySpec hold = Step("hold", 0.1) with { Instrument = new("tem", HoldChange.Take), RunsEachTime = true };
+        SimProgram program = run.Open();
+        program.Add(hold);
+        _ = new SimProgram(run._simulator, "next", hold);
+        program.Add([.. Enumerable.Range(0, 40).Select(i => Call($"n{i}", seconds: 1))]);
+        run._simulator.Rest(30_000_000);
+        return run._simulator;
+    }
 
     internal static int RunAll(Action<string> write) =>
         NamedCases.RunAll(Cases, Run, "a service gets its calls in order, and is never silently reset", write);

@@ -2,6 +2,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Simulation;
+using Swarm.Simulation.Losses;
 using Swarm.Simulation.World;
 
 namespace Swarm.UnitTests.Compatibility;
@@ -12,8 +13,12 @@ internal static class SampleLogs
     // Any seed does whose Byzantine agents append nothing that the wire format refuses.
     private const ulong Seed = 4;
 
-    internal static IReadOnlyList<string> NamesOf(int protocol) => protocol < ProtocolVersion.OpenCampaigns
-        ? ["scripted", "resumed", "dynamic"] : ["scripted", "resumed", "dynamic", "steered"];
+    internal static IReadOnlyList<string> NamesOf(int protocol) => protocol switch
+    {
+        < ProtocolVersion.OpenCampaigns => ["scripted", "resumed", "dynamic"],
+        < ProtocolVersion.Services => ["scripted", "resumed", "dynamic", "steered"],
+        _ => ["scripted", "resumed", "dynamic", "steered", "served"],
+    };
 
     internal static IReadOnlyList<AgentInput.LogEntryRead> Make(string name, int protocol)
     {
@@ -25,6 +30,7 @@ internal static class SampleLogs
             "resumed" => Simulate(options with { IsResuming = true }),
             "dynamic" => Simulate(options with { IsDynamic = true, IsUpgrading = true, Protocol = protocol - 1 }),
             "steered" => Simulate(options with { IsSteered = true }),
+            "served" => EntriesOf(ServiceCommand.WithWaitingCalls()),
             _ => throw new ArgumentException($"There is no sample log '{name}'.", nameof(name)),
         };
     }
@@ -33,6 +39,11 @@ internal static class SampleLogs
     {
         Simulator simulator = new(Seed, options with { HasRealId = true });
         simulator.Run();
+        return EntriesOf(simulator);
+    }
+
+    private static AgentInput.LogEntryRead[] EntriesOf(Simulator simulator)
+    {
         SharedVerifier verifier = new(simulator.World.Signer);
         return
         [

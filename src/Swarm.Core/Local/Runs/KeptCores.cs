@@ -21,7 +21,8 @@ internal sealed class KeptCores(ReplicatedState state)
 
     internal void OnEnded(RunOrder order, Instant now)
     {
-        if (state.Views.Protocol >= ProtocolVersion.Instruments && order is { Reuse: null, Spec: { Steers: null, Service: null } }
+        if (state.Views.Protocol >= ProtocolVersion.Instruments
+            && order is { Reuse: null, Spec: { Steers: null, Service: null } }
             && state.Ledger.Find(order.Activity.Campaign) is { IsOpen: true })
         {
             _ended[order.Activity.Campaign] = (order.Activity.Index, now);

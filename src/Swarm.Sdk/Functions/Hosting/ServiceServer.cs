@@ -7,7 +7,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Sdk.Functions.Hosting;
 
-/// <summary>The process of a C# service: runs one call after the other on its object (docs/design/services.md).</summary>
+/// <summary>Runs one call after the other on the object of a C# service (docs/design/services.md).</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ServiceServer(CodeContext code, object service)
 {
