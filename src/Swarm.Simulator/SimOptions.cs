@@ -120,6 +120,9 @@ public sealed record SimOptions
     /// <summary>Whether campaigns stay open for the steps of a program, which is killed and continues.</summary>
     public bool IsSteered { get; init; }
 
+    /// <summary>Whether those programs also call a service, and hold an instrument.</summary>
+    public bool HasServices { get; init; }
+
     /// <summary>Whether triggers start further campaigns.</summary>
     public bool IsTriggering { get; init; }
 

@@ -35,7 +35,7 @@ public sealed class Simulator
             + (options.HasSurvivors ? " --survivors" : "") + (options.HasRetention ? " --retention" : "")
             + (options.Workers > 0 ? " --workers" : "") + (options.HasLeases ? " --leases" : "")
             + (options.BreaksLinks ? " --links" : "") + (options.HasValues ? " --values" : "")
-            + (options.IsSteered ? " --steering" : "");
+            + (options.HasServices ? " --services" : options.IsSteered ? " --steering" : "");
 
         // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
         _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;

@@ -27,6 +27,7 @@ using Swarm.Simulation.Sites;
 //   --survivors                                                                optional inputs, failures and retries
 //   --values                                                                   results that the log keeps
 //   --steering                                                                 campaigns that take appends
+//   --services                                                                 the same, with services and holds
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules

@@ -88,7 +88,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             return;
         }
 
-        if (order.Spec is not { Checkpoint: null, Steers: null })
+        if (order.Spec is not { Checkpoint: null, Steers: null, Service: null })
         {
             _checkpointing[(order.Activity, order.Attempt)] = order;
         }

@@ -9,7 +9,7 @@ namespace Swarm.Simulation.World;
 /// Opens the campaigns of a simulation, and plays their programs: on a laptop, where they are killed and started again,
 /// or as an activity. A replaced run goes on for a while, and a host tries to exceed its bounds.
 /// </summary>
-internal sealed class SimSteering(SimWorld world, Rng rng)
+internal sealed class SimSteering(SimWorld world, Rng rng, bool hasServices)
 {
     internal const int Rounds = 6;
     internal const string Program = "program";
@@ -23,15 +23,21 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
     private readonly Dictionary<CampaignId, Seen> _campaigns = [];
     private long _writers;
 
+    private int MostAdded => 40 + (hasServices ? SimServiceSteps.Count : 0);
+
     /// <summary>A drawn campaign that stays open, mostly with a hook of its end.</summary>
     internal LogEntry.CampaignSubmitted AddTo(LogEntry.CampaignSubmitted campaign)
     {
         CampaignGraph graph = campaign.Graph;
         bool isHosted = rng.Below(2) == 0;
-        _campaigns[graph.Id] = new(graph.Activities[0].Name, isHosted, Fails: rng.Below(6) == 0, rng.Below(5) == 0);
+        _campaigns[graph.Id] = new(graph.Activities[0].Name, isHosted, Fails: rng.Below(6) == 0, rng.Below(5) == 0)
+        {
+            Recovery = hasServices ? (ServiceRecovery)rng.Below(3) : null,
+        };
+        string[] plugins = hasServices ? ["noop", FunctionCalls.Plugin] : ["noop"];
         ActivitySpec program = Step(Program) with
         {
-            Steers = new(new() { Plugins = ["noop"], MaxActivities = graph.Activities.Count + 40 }, [Secret]),
+            Steers = new(new() { Plugins = plugins, MaxActivities = graph.Activities.Count + MostAdded }, [Secret]),
             Retries = 0,
             ExpectedTime = TimeSpan.FromSeconds(3 + rng.Below(12)),
             TimeLimit = TimeSpan.FromSeconds(60),
@@ -121,7 +127,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         }
     }
 
-    private static ActivitySpec Step(string name, params string[] reads) => new()
+    internal static ActivitySpec Step(string name, params string[] reads) => new()
     {
         Name = name,
         Plugin = "noop",
@@ -140,7 +146,11 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
         return !awaited.All(seen.Ends.ContainsKey) ? null
             : seen.Rounds < Rounds ? empty with
             {
-                Activities = StepsOf(seen.Rounds + 1, seen.First, seen.Ends[awaited[^1]] != ActivityState.Completed),
+                Activities =
+                [
+                    .. StepsOf(seen.Rounds + 1, seen.First, seen.Ends[awaited[^1]] != ActivityState.Completed),
+                    .. seen.Recovery is { } recovery ? SimServiceSteps.Of(seen.Rounds + 1, recovery) : [],
+                ],
                 Canceled = seen.Rounds % 2 == 1 ? [$"spare{seen.Rounds}", $"spare{seen.Rounds + 1}"] : [],
             }
             : empty with
@@ -215,7 +225,7 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
             [step with { Plugin = "shell" }],
             [step with { Options = new Dictionary<string, string> { [EnvironmentOptions.Secrets] = "KEY=other" } }],
             [step with { Inputs = [ActivityInput.Of(DataRef.Parse("https://example.org/x"))] }],
-            [.. Enumerable.Range(0, 41).Select(i => Step($"forged{i}"))],
+            [.. Enumerable.Range(0, MostAdded + 1).Select(i => Step($"forged{i}"))],
         ];
         Retry(run);
         LogEntry.CampaignAppended plain = Entry(empty with { Activities = [step] });
@@ -271,6 +281,9 @@ internal sealed class SimSteering(SimWorld world, Rng rng)
     private sealed record Seen(string First, bool IsHosted, bool Fails, bool IsCareless)
     {
         private long _newest;
+
+        /// <summary>That of its service; null if it has none.</summary>
+        internal ServiceRecovery? Recovery { get; init; }
 
         internal ProgramProgress Progress { get; set; }
 

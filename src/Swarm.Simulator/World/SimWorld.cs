@@ -60,9 +60,10 @@ internal sealed class SimWorld
         Agents =
         [
             .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
-                options.IsDynamic || options.IsSteered || options.Workers > 0
+                options.HasServices ? [Expansion.Plugin, FunctionCalls.Plugin, "noop", "shell"]
+                    : options.IsDynamic || options.IsSteered || options.Workers > 0
                     ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
-                [],
+                options.HasServices ? [SimServiceSteps.Instrument.Tag] : [],
                 [],
                 new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
                 options.Bag is null ? 500 + (int)draws.Below(1500) : 1000))),
@@ -121,7 +122,7 @@ internal sealed class SimWorld
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
-        Runs.Steering = options.IsSteered ? new SimSteering(this, Stream(seed, 101)) : null;
+        Runs.Steering = options.IsSteered ? new SimSteering(this, Stream(seed, 101), options.HasServices) : null;
         Runs.Starts = new SimStarts(this);
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         _remakes = options.IsRemaking ? new SimRemakes(this, Stream(seed, 90)) : null;

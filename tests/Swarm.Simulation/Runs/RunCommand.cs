@@ -9,7 +9,7 @@ internal static class RunCommand
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
         "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers", "--leases",
-        "--links", "--values", "--steering",
+        "--links", "--values", "--steering", "--services",
     ];
 
     private static readonly string[] s_options =
@@ -38,7 +38,8 @@ internal static class RunCommand
             BreaksLinks = arguments.Has("--links"),
             HasValues = arguments.Has("--values"),
             HasSurvivors = arguments.Has("--survivors"),
-            IsSteered = arguments.Has("--steering"),
+            IsSteered = arguments.Has("--steering") || arguments.Has("--services"),
+            HasServices = arguments.Has("--services"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
         };

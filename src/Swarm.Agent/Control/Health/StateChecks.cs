@@ -129,7 +129,10 @@ internal static class StateChecks
     [
         .. from one in services.Running
            let remedy = $"it ends with its campaign: 'swarm campaign show {one.Activity.Campaign}'"
-           select Problem(Service, $"{one.Activity}", one.Text, remedy).AsNote(),
+           select new V1.HealthFinding(Problem(Service, $"{one.Activity}", one.Text, remedy).AsNote())
+           {
+               CampaignId = one.Activity.Campaign.Text,
+           },
     ];
 
     /// <summary>A note for each instrument that a campaign has.</summary>

@@ -3,7 +3,6 @@ using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Plugins;
 

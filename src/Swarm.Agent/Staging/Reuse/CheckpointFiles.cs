@@ -58,7 +58,7 @@ internal sealed class CheckpointFiles(
     /// <summary>
     /// Stores the files as they are now. The stored contents are marked to stay until the log names them.
     /// </summary>
-    /// <param name="isLast">Whether the program has ended. Files with unchanged size and times are then read too.</param>
+    /// <param name="isLast">Whether the program has ended. Files that look unchanged are then read too.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The files; null if the program had not finished one, or changed them meanwhile.</returns>
     internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool isLast, CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;

@@ -52,6 +52,20 @@ public sealed class AppendTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(14)]
+    [InlineData(21)]
+    public void Simulated_services_and_holds_survive_random_faults(ulong seed)
+    {
+        Simulator simulator = new(
+            seed, new SimOptions { Scale = SimScale.Small, IsSteered = true, HasServices = true, HasSnapshots = true });
+
+        simulator.Run();
+
+        Assert.True(simulator.World.Monitor.Steering!.Rounds > 0);
+    }
+
+    [Theory]
     [MemberData(nameof(Scenarios))]
     public void A_simulated_host_does_only_what_the_owner_has_signed(string name) =>
         Assert.Null(Record.Exception(() => ProgramCommand.Run(name)));
