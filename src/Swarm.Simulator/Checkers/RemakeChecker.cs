@@ -17,7 +17,7 @@ internal sealed class RemakeChecker
     private int _copies = 1;
     private long _requestMicros;
 
-    /// <summary>The completed activities except hooks, each with its attempt.</summary>
+    /// <summary>The completed activities except hooks and services, each with its attempt.</summary>
     internal IReadOnlyDictionary<ActivityId, Attempt> Results => _results;
 
     /// <summary>The number of results that a retry reopened.</summary>
@@ -30,7 +30,8 @@ internal sealed class RemakeChecker
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
     {
         string? wrong = entry.Event is LogEntry.CampaignRetried retried
-            ? CheckRetry(IsFenced(entry.Author, retried) ? retried with { Lost = [] } : retried, events, queries)
+            ? CheckRetry(
+                IsFenced(entry.Author, retried, queries) ? retried with { Lost = [] } : retried, events, queries)
             : null;
         events.ForEach(Follow);
         if (entry.Event is LogEntry.CampaignDeleted or LogEntry.RetentionDue or LogEntry.HostingReleased)
@@ -54,9 +55,10 @@ internal sealed class RemakeChecker
         && queries.GetEvictionReason(author) is null
         && changed.Requester.User.IsInGroup(CampaignOwner.Operators) && changed.Requester.AtMicros > _requestMicros;
 
-    // It comes in the name of a program's attempt that its author does not hold.
-    private bool IsFenced(AgentId author, LogEntry.CampaignRetried retried) =>
-        retried.Attempt is { } attempt && _hosts.GetValueOrDefault(retried.Campaign) != (author, attempt);
+    // It comes in the name of a program's attempt that its author does not hold, or holds only by a lease.
+    private bool IsFenced(AgentId author, LogEntry.CampaignRetried retried, CoreQueries queries) =>
+        retried.Attempt is { } attempt
+        && (_hosts.GetValueOrDefault(retried.Campaign) != (author, attempt) || queries.View.Find(author) is null);
 
     // Whether a reused intermediate counts depends on whether anybody has looked for it, which no event shows.
     private string? CheckRetry(LogEntry.CampaignRetried retried, List<AgentEvent> events, CoreQueries queries)
@@ -68,6 +70,7 @@ internal sealed class RemakeChecker
             .. from lost in retried.Lost
                let id = new ActivityId(retried.Campaign, lost.Producer)
                where _results.TryGetValue(id, out Attempt attempt) && attempt == lost.Attempt && !_reused.Contains(id)
+               where _graphs[id.Campaign].Activities[id.Index].Instrument is null or { Hold: HoldChange.None }
                select id,
         ];
         SortedSet<ActivityId> reopened =
@@ -110,7 +113,9 @@ internal sealed class RemakeChecker
             _hosts[id.Campaign] = change.State.IsOpen() ? (change.Agent!.Value, change.Attempt) : null;
         }
 
-        if (change.State == ActivityState.Completed && spec is { Hook: null, StartsOnce: false })
+        // A service that has ended starts again for a call that is repeated.
+        if (change.State == ActivityState.Completed
+            && spec is { Hook: null, StartsOnce: false, Service: not { IsHost: true } })
         {
             _results[id] = change.Attempt;
             if (spec.IsIntermediate && change.Figures is { IsReused: true })

@@ -20,6 +20,7 @@ public sealed class InstrumentCommand
         ["clean-up"] = one => one.CleanUp(),
         ["dead-holder"] = one => one.DeadHolder(),
         ["deadlock"] = one => one.Deadlock(),
+        ["remade"] = one => one.Remade(),
         ["crashes"] = one => one.Crashes(),
         ["placed-loop"] = one => one.LoopBesideSweep(Placement.Parse($"agent-{Scope}"), pauseSeconds: 30),
         ["loop"] = one => one.LoopBesideSweep(Placement.Anywhere, pauseSeconds: 0),
@@ -139,6 +140,15 @@ public sealed class InstrumentCommand
         next.Expect(("hold-tem", Completed));
         dead.Add(Step("late"));
         dead.Require(dead.Campaign is { State: Canceled, Graph.Activities.Count: 2 }, "a dead holder is not fenced");
+    }
+
+    private void Remade()
+    {
+        SimProgram first = new(_simulator, "first", Hold());
+        first.Add(Release());
+        first.ReportLost("hold-tem");
+
+        new SimProgram(_simulator, "second", Use("frame")).Expect(("frame", Completed));
     }
 
     private void Deadlock()

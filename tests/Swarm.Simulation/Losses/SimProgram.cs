@@ -32,6 +32,11 @@ internal sealed class SimProgram
 
     internal void Cancel() => Send(new LogEntry.CampaignCanceled(Id, "") { IsSafe = true });
 
+    internal void ReportLost(string step) => Send(new LogEntry.CampaignRetried(Id, [])
+    {
+        Lost = [new LostOutput(IndexOf(step), Campaign.Activity(IndexOf(step)).Attempt, IsDenied: false)],
+    });
+
     internal ActivityState StateOf(string step) => Campaign.Activity(IndexOf(step)).State;
 
     internal bool IsReused(string step) => Campaign.OriginOf(IndexOf(step)) is not null;

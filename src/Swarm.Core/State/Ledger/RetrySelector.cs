@@ -46,12 +46,15 @@ internal static class RetrySelector
     internal static IEnumerable<int> Spared(CampaignRecord campaign, IReadOnlyList<int> named) =>
         campaign.Starts.Used.Where(index => IsUnsuccessful(campaign, index)).Except(named);
 
-    /// <summary>Whether a retry can make an activity's result again. A hook runs only for its event.</summary>
+    /// <summary>
+    /// Whether a retry can make an activity's result again. A hook runs only for its event, and a hold that was taken
+    /// again would have no release.
+    /// </summary>
     internal static bool CanRemake(CampaignRecord campaign, int index, int protocol) =>
         campaign.Activities[index].State == ActivityState.Completed && !campaign.Reuse.IsUnverified(index)
         && (!campaign.Activities[index].Holder.Agent.IsSite || protocol >= ProtocolVersion.HostedLifetime)
-        && campaign.Graph.Activities[index].Hook is null && campaign.Owner.Site is null
-        && !campaign.Starts.IsUsed(index);
+        && campaign.Graph.Activities[index] is { Hook: null, Instrument: null or { Hold: HoldChange.None } }
+        && campaign.Owner.Site is null && !campaign.Starts.IsUsed(index);
 
     /// <summary>The reported results that are still their activities' current ones.</summary>
     internal static SortedSet<int> LostIn(CampaignRecord campaign, IReadOnlyList<LostOutput> report, int protocol) =>
