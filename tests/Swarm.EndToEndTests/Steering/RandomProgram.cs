@@ -57,7 +57,7 @@ internal static class RandomProgram
             await Add("end");
 
             static Task Start(Func<Task> branch) => branch();
-            void See(object seen) => hash = (hash * 31 + seen.GetHashCode()) % 1_000_003;
+            void See(object seen) => hash = (hash * 31 + Convert.ToInt32(seen)) % 1_000_003;
             async Task Sleep(int n)
             {
                 await Task.Delay(200);
