@@ -20,7 +20,7 @@ public sealed class ServiceBuilder
 
     /// <summary>Adds the service, with a Python object: <c>Python("science.py:Brain", prior)</c>.</summary>
     /// <param name="create">The class or function that makes it, as for a Python call.</param>
-    /// <param name="arguments">Values, futures, files and <see cref="Keywords"/>.</param>
+    /// <param name="arguments">Values, futures, files and <see cref="KeywordArguments"/>.</param>
     public Service<PythonObject> Python(string create, params object?[]? arguments) =>
         new(_step.AddService(new PythonCall(create, typeof(void), arguments)));
 }

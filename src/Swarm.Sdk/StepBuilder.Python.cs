@@ -13,7 +13,7 @@ public sealed partial class StepBuilder
     /// <c>FILE.py:NAME</c> for a file below the campaign's folder, which is sent with the modules that it imports, or
     /// <c>MODULE:NAME</c> for an installed module.
     /// </param>
-    /// <param name="arguments">Values, futures, files and <see cref="Keywords"/>.</param>
+    /// <param name="arguments">Values, futures, files and <see cref="KeywordArguments"/>.</param>
     public Future<TResult> Call<TResult>(string function, params object?[]? arguments) =>
         new(AddDraft(CallDraft.OfPython(_campaign, new(function, typeof(TResult), arguments))));
 

@@ -44,7 +44,7 @@ public sealed partial class StepBuilder
     /// <typeparam name="TResult">The type as which its result is read.</typeparam>
     /// <param name="service">The service.</param>
     /// <param name="method">The name of a method, or of an attribute to read. It may have dots.</param>
-    /// <param name="arguments">Values, futures, files and <see cref="Keywords"/>.</param>
+    /// <param name="arguments">Values, futures, files and <see cref="KeywordArguments"/>.</param>
     public Future<TResult> Call<TResult>(Service<PythonObject> service, string method, params object?[]? arguments) =>
         new(AddCallOf(service.Draft, new PythonCall(method, typeof(TResult), arguments) { IsMethod = true }));
 

@@ -49,7 +49,7 @@ public sealed class PythonCallTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         CommandResult run = await RunAsync(swarm.Home, """
             var spot = c.Step("start").Call(() => new Spot(1, 0.5, Kind.DarkField, null));
-            var moved = c.Step("move").Call<Spot>("science.py:move", spot, new Keywords(new { by = 2 }));
+            var moved = c.Step("move").Call<Spot>("science.py:move", spot, new KeywordArguments(new { by = 2 }));
             var back = c.Step("back").Call(one => $"{one.X} {one.DwellTime} {one.Near!.Kind}", moved);
             Console.WriteLine($"= {await back}");
             Console.WriteLine($"= {await c.Step("loose").Call<string>("science.py:loose", await moved)}");

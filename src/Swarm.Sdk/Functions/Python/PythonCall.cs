@@ -14,8 +14,8 @@ internal sealed class PythonCall
         arguments = arguments?.GetType() == typeof(object[]) ? arguments : new object?[] { arguments };
         (string? Name, object? Value)[] all =
         [
-            .. arguments.Where(one => one is not Keywords).Select(value => ((string?)null, value)),
-            .. arguments.OfType<Keywords>().SelectMany(one => one.All),
+            .. arguments.Where(one => one is not KeywordArguments).Select(value => ((string?)null, value)),
+            .. arguments.OfType<KeywordArguments>().SelectMany(one => one.All),
         ];
         (Label, ResultType) = (function, result);
         (_keywords, Values) = ([.. all.Select(one => one.Name)], [.. all.Select(one => one.Value)]);
