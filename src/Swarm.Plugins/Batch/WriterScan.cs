@@ -37,6 +37,11 @@ internal static class WriterScan
     internal const string OnSignal =
         $$"""[ -z "$swarm_list" ] || { swarm_mark_handled $swarm_signal; true >>"$swarm_list{{Signal}}"; }""";
 
+    /// <summary>
+    /// The part of a workspace's path that names its campaign and attempt. A host may have another path before it.
+    /// </summary>
+    internal static string TailOf(string root) => $"/{string.Join('/', root.Split('/').TakeLast(2))}/";
+
     /// <summary>The lines that define <c>swarm_scan</c>. They come before the loop.</summary>
     /// <remarks>
     /// A scan after the signal misses the files whose writers that has killed. A process that also catches SIGALRM
@@ -49,7 +54,7 @@ internal static class WriterScan
             swarm_scan() (
               [ ! -e "$swarm_list.frozen" ] || swarm_list=$swarm_list{{Late}}
               true >"$swarm_list.time" || exit
-              inside={{JobScript.Quote($"*/{Path.GetFileName(context.Folder)}/*")}}
+              inside={{JobScript.Quote($"*{TailOf(context.Folder)}*")}}
               find /proc/[0-9]*/cwd -lname "$inside" -printf '%h/status\n' |
                 xargs -r grep -hs ^SigCgt >"$swarm_list.masks"
               find /proc/[0-9]*/fd -perm -u+w -lname "$inside" -printf '%h %f %l\n' |

@@ -87,6 +87,22 @@ public sealed class BatchCheckpointTests
         Assert.Equal(Digest.Of(Encoding.ASCII.GetBytes($"{state}\n")), Assert.Single(saved!.Files!).Digest);
     }
 
+    // The neighbour has the same numbers of activity and attempt.
+    [Theory]
+    [InlineData("trap exit TERM", "exec 3> state; echo half >&3; kill $p $$", false)]
+    [InlineData("exec 3> state", "kill -9 $p", true)]
+    public async Task A_job_of_another_campaign_on_its_node_says_nothing_about_a_checkpoint(
+        string neighbour, string end, bool isSaved)
+    {
+        string start = $$"""
+            other=$root/other/0.1/view; mkdir -p "$other"
+            (cd "$other"; {{neighbour}}; touch ready; while kill -0 $$; do sleep 0.1; done) >/dev/null 2>&1 &
+            until [ -e "$other/ready" ]; do sleep 0.1; done; {{(isSaved ? "true > state;" : "")}} exec 3> other
+            """;
+
+        Assert.Equal(isSaved, await EndJobAsync(start, end) is not null);
+    }
+
     private static async Task<OutputManifest?> EndJobAsync(string beforeScan, string afterScan)
     {
         string line = $$"""

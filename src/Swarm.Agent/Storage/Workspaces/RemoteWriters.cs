@@ -91,7 +91,6 @@ internal static class RemoteWriters
     private static long? TimeOf(string path) =>
         SharedFiles.Revalidate(path) ? FileCalls.Stat(path, follow: false)?.WrittenNanos : null;
 
-    // The other host may reach the workspace by another real path.
     private static IEnumerable<string> NamesIn(string list, string root) =>
-        File.ReadAllLines(list).Select(path => path.Split($"/{Path.GetFileName(root)}/", 2)[^1]);
+        File.ReadAllLines(list).Select(path => path.Split(WriterScan.TailOf(root), 2)[^1]);
 }
