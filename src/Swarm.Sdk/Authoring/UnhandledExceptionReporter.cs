@@ -25,27 +25,29 @@ internal static class UnhandledExceptionReporter
 
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs args)
     {
-        SwarmException? obstacle = Steering.ProgramExit.CloseAll(args.ExceptionObject as Exception);
+        // Wait() and Result wrap what an await would throw.
+        Exception fatal = (Exception)args.ExceptionObject;
+        fatal = (fatal as AggregateException)?.Flatten().InnerExceptions is [SwarmException only] ? only : fatal;
+        SwarmException? obstacle = Steering.ProgramExit.CloseAll(fatal);
         if (Environment.GetEnvironmentVariable(DebugVariable) == "1")
         {
             return;
         }
 
         // The activity of a detached program has done its work if it has stopped as it was asked to.
-        if (obstacle is null
-            && (args.ExceptionObject as Exception)?.GetBaseException() is CampaignStoppedException stop)
+        if (obstacle is null && fatal.GetBaseException() is CampaignStoppedException stop)
         {
             Console.Error.WriteLine(stop.Message);
             Steering.ProgramExit.Exit(Steering.HostedProgram.IsRunning ? ExitCode.Done : ExitCode.Canceled);
         }
 
         // The runtime would abort, and an activity that ends by a signal looks like a fault of its host.
-        SwarmException? error = CauseOf(args.ExceptionObject);
+        SwarmException? error = CauseOf(fatal);
         if ((obstacle ?? error) is not null || Steering.HostedProgram.IsRunning)
         {
             // A wait that the obstacle has ended says nothing more.
             error = obstacle is not null && error?.Code == ErrorCode.Canceled ? obstacle : error;
-            string?[] lines = [error?.Message ?? $"{args.ExceptionObject}", obstacle?.Message ?? RemedyFor(error)];
+            string?[] lines = [error?.Message ?? $"{fatal}", obstacle?.Message ?? RemedyFor(error)];
             Array.ForEach([.. lines.OfType<string>().Distinct()], Console.Error.WriteLine);
             Steering.ProgramExit.Exit((obstacle ?? error) is { } known ? ExitCode.Of(known) : ExitCode.Failed);
         }
@@ -55,7 +57,7 @@ internal static class UnhandledExceptionReporter
         ? "To go on without its value, catch FunctionException; the function's own exception is its InnerException."
         : null;
 
-    private static SwarmException? CauseOf(object exception)
+    private static SwarmException? CauseOf(Exception exception)
     {
         try
         {

@@ -286,6 +286,18 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_program_that_blocks_gets_the_same_refusal_as_one_that_awaits()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            c.Step("hour").Run("echo", DateTime.Now.Hour).WaitAsync().Wait(); // refused
+            """);
+
+        AssertRefusedAtItsMarks(swarm, run);
+        Assert.DoesNotContain(nameof(AggregateException), run.Error);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task The_clock_is_followed_into_a_class_library()
     {
         TestSwarm swarm = await solo.UseAsync();
