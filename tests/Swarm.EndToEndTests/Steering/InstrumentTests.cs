@@ -25,7 +25,8 @@ public sealed class InstrumentTests(TestPrograms programs, ITestOutputHelper out
             await c.Step("moving").Run("sh", "-c", "until [ -e {{moving}} ]; do sleep 0.1; done");
             move.Cancel();
             var read = c.Step("read").Run("test", "!", "-e", "{{moving}}").Uses("tem");
-            await c.Step("let-go").Run("sh", "-c", "sleep 1; touch {{go}}");
+            await c.Step("beside").Run("true");
+            await c.Step("let-go").Run("touch", "{{go}}");
             await read;
             """);
 

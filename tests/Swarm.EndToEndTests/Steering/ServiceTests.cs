@@ -14,12 +14,16 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     public async Task A_CSharp_object_gets_its_calls_in_the_order_of_the_program()
     {
         TestSwarm swarm = await solo.UseAsync();
-        CommandResult run = await RunAsync(swarm.Home, """
+        string go = swarm.Home.File("late");
+        CommandResult run = await RunAsync(swarm.Home, $$"""
             var start = c.Step("start").Call(() => "<");
             await using var text = c.Service("text").Create(() => new Text(start.Value));
-            var slow = c.Step("slow").Call(() => { Thread.Sleep(500); return "a"; });
-            _ = c.Step("first").Call(text, (it, word) => it.Add(word), slow);
+            var made = c.Step("made").Call(text, it => it.All);
+            var late = c.Step("late").Call(() => { SpinWait.SpinUntil(() => File.Exists("{{go}}")); return "a"; });
+            _ = c.Step("first").Call(text, (it, word) => it.Add(word), late);
             for (int i = 0; i < 5; i++) _ = c.Step("add", i).Call(text, (it, n) => it.Add($"{n}"), i);
+            await made;
+            File.WriteAllText("{{go}}", "");
             try { await c.Step("throw").Call(text, it => it.Add(null!)); }
             catch (FunctionException e) { Console.WriteLine($"= {e.TypeName}"); }
             var file = Result("text.txt");

@@ -6,9 +6,8 @@ using Swarm.Plugins.Python;
 namespace Swarm.Agent.Execution.Processes;
 
 /// <summary>
-/// Keeps function hosts between calls, which spares each the start of .NET or the imports of Python.
-/// A host serves only calls with the same
-/// campaign, code and variables.
+/// Keeps function hosts between calls, which spares each the start of .NET or the imports of Python. A host serves only
+/// calls with the same campaign, code and variables.
 /// </summary>
 internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
 {
