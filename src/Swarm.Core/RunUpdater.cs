@@ -30,7 +30,7 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
             orphans.OnOpened(activity);
             if (winner == self && returned?.Contains(activity) != true)
             {
-                runs.Add(activity, attempt, now);
+                runs.Add(activity, attempt, now, outbox);
             }
         }
 

@@ -269,7 +269,7 @@ internal sealed partial class ReplicatedState
         }
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
-        int settled = result.Changes.Count;
+        (int settled, int counted) = (result.Changes.Count, result.Closed.Count);
         Ledger.AssignChecks(result);
         if (Views.Protocol >= ProtocolVersion.CampaignEnds)
         {
@@ -286,6 +286,8 @@ internal sealed partial class ReplicatedState
             while (settled < result.Changes.Count);
         }
 
+        // The end of a service frees what it has held.
+        CountClosed(result, Views.Protocol >= ProtocolVersion.Services ? counted : result.Closed.Count);
         Ledger.AbandonTaken(result);
         Sites.TrackChecks(result);
         ApprovalTransitions.Announce(Ledger, result);
@@ -326,17 +328,21 @@ internal sealed partial class ReplicatedState
             Kinds.Add(campaign.Owner.Name, campaign.Graph, index, micros, memoryBytes, inputBytes, isKilled: true);
         }
 
-        foreach ((ActivityId activity, _, MemberKey holder, _) in result.Closed)
-        {
-            Performance.OnClosed(activity, holder.Agent, BrokerMicros);
-        }
-
+        CountClosed(result, 0);
         foreach ((ActivityId activity, _, MemberKey winner) in result.Opened)
         {
             if (View.Find(winner.Agent) is { } member)
             {
                 Performance.OnOpened(Ledger.Find(activity.Campaign)!, activity.Index, member, BrokerMicros);
             }
+        }
+    }
+
+    private void CountClosed(ApplyResult result, int first)
+    {
+        for (int i = first; i < result.Closed.Count; i++)
+        {
+            Performance.OnClosed(result.Closed[i].Activity, result.Closed[i].Holder.Agent, BrokerMicros);
         }
     }
 

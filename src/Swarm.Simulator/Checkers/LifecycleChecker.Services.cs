@@ -8,12 +8,27 @@ internal sealed partial class LifecycleChecker
     private bool IsRuledByService(ActivityId activity, Lifecycle lifecycle, CampaignChange change) =>
         _graphs[activity.Campaign].Activities[activity.Index].Service switch
         {
-            { IsCall: true } => change is { State: ActivityState.Assigned } or { Code: ErrorCode.ServiceLost },
+            { IsCall: true } => change is { State: ActivityState.Assigned } or { Code: ErrorCode.ServiceLost }
+                or { Facts.Cause: StatusCause.GivenBack }
+                || (change.State is ActivityState.Completed or ActivityState.Failed && lifecycle.State.IsOpen()
+                    && EarlierCalls(activity).Any(one => one.State.IsOpen())),
             { IsHost: true } use => change.State == ActivityState.Completed
                 || (use.Recovery == ServiceRecovery.None && lifecycle.State == ActivityState.Running
                     && change.State is ActivityState.Created or ActivityState.Queued),
             _ => false,
         };
+
+    private static bool MayOverlap(ActivitySpec call) => call is { StartsOnce: false, Instrument: null };
+
+    // For a service, all of its calls.
+    private IEnumerable<(ActivitySpec Spec, ActivityState State)> EarlierCalls(ActivityId activity)
+    {
+        IReadOnlyList<ActivitySpec> all = _graphs[activity.Campaign].Activities;
+        ServiceUse use = all[activity.Index].Service!;
+        return from index in Enumerable.Range(0, use.IsHost ? all.Count : activity.Index)
+               where all[index].Service is { IsHost: false } other && other.Name == use.Name
+               select (all[index], _lifecycles[activity with { Index = index }].State);
+    }
 
     // The losses of a service count from its last call.
     private void CreditService(ActivityId activity, CampaignChange change)
@@ -30,10 +45,16 @@ internal sealed partial class LifecycleChecker
     {
         CampaignGraph graph = _graphs[activity.Campaign];
         ServiceUse use = graph.Activities[activity.Index].Service!;
-        bool hasOtherCall = Enumerable.Range(0, use.IsHost ? graph.Activities.Count : activity.Index).Any(index =>
-            graph.Activities[index].Service is { IsHost: false } other && other.Name == use.Name
-            && !_lifecycles[activity with { Index = index }].State.IsFinal());
-        if (hasOtherCall)
+        (ActivitySpec Spec, ActivityState State)[] earlier = [.. EarlierCalls(activity)];
+        if (change.Facts.Cause == StatusCause.GivenBack)
+        {
+            return Array.TrueForAll(earlier, one => one.State == ActivityState.Completed)
+                ? "it loses its turn although the earlier calls have completed" : null;
+        }
+
+        bool mayFollow = change.State == ActivityState.Assigned && MayOverlap(graph.Activities[activity.Index]);
+        if (!Array.TrueForAll(
+            earlier, one => one.State.IsFinal() || (mayFollow && one.State.IsOpen() && MayOverlap(one.Spec))))
         {
             return "it changes although an earlier call of its service has not ended";
         }

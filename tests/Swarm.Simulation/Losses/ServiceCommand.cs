@@ -14,6 +14,9 @@ public sealed class ServiceCommand
         ["order"] = one => one.Order(),
         ["instrument"] = one => one.AtInstrument(),
         ["busy"] = one => one.Busy(),
+        ["ahead"] = one => one.Ahead(),
+        ["undone"] = one => one.Undone(),
+        ["freed"] = one => one.Freed(),
         ["lost"] = one => one.Lost(),
         ["moved"] = one => one.Moved(),
     };
@@ -113,6 +116,42 @@ public sealed class ServiceCommand
         program.Add(Call("call"));
         program.Complete();
         program.Expect(("call", Completed), ("brain", Completed));
+    }
+
+    private void Ahead()
+    {
+        SimProgram program = Open();
+        program.Add(Call("long", seconds: 20), Call("next"), Call("once") with { StartsOnce = true }, Call("last"));
+        program.Expect(("next", Assigned), ("once", Created), ("last", Created));
+
+        _simulator.Rest(40_000_000);
+        program.Expect(("last", Completed));
+        program.Require(program.AttemptOf("next") == Attempt.First, "a call has run before its turn");
+    }
+
+    private void Undone()
+    {
+        SimProgram program = Open(ServiceRecovery.Replay);
+        program.Add(Call("long", seconds: 20, ServiceRecovery.Replay), Call("next", 20, ServiceRecovery.Replay));
+        program.Cancel("long");
+        program.Require(program.AttemptOf("next") != Attempt.First, "a call may have seen one that was undone");
+
+        _simulator.Rest(40_000_000);
+        program.Expect(("long", Canceled), ("next", Completed));
+    }
+
+    private void Freed()
+    {
+        Placement host = Placement.Parse(World.Agents[1].Id.Text);
+        SimProgram program = new(_simulator, "a", Call("brain", 100_000) with
+        {
+            Service = new("brain", ServiceRole.Host, ServiceRecovery.None),
+            Resources = Resources.OneCore,
+            Placement = host,
+        });
+        program.Add(Call("call"), Step("end", 0.1) with { Service = new("brain", ServiceRole.End, 0) });
+        program.Add(Step("after", 0.1) with { Placement = host });
+        program.Expect(("brain", Completed), ("after", Completed));
     }
 
     private void Lost()

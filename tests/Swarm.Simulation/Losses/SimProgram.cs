@@ -32,10 +32,14 @@ internal sealed class SimProgram
 
     internal void Cancel() => Send(new LogEntry.CampaignCanceled(Id, "") { IsSafe = true });
 
+    internal void Cancel(string step) => Append(empty => empty with { Canceled = [step] });
+
     internal void ReportLost(string step) => Send(new LogEntry.CampaignRetried(Id, [])
     {
         Lost = [new LostOutput(IndexOf(step), Campaign.Activity(IndexOf(step)).Attempt, IsDenied: false)],
     });
+
+    internal Attempt AttemptOf(string step) => Campaign.Activity(IndexOf(step)).Attempt;
 
     internal ActivityState StateOf(string step) => Campaign.Activity(IndexOf(step)).State;
 

@@ -220,7 +220,7 @@ public sealed class BadNodeTests
             new(_log.Settings with { Capabilities = new(["shell"], [], [], Resources.OneCore, 1000) }, _log.State);
         LocalRunQueue queue = new(_log.Settings, _log.State, null!, authorizer, _workers);
         (ActivityId activity, Outbox outbox) = (new(_campaign.Graph.Id, index), new());
-        queue.Add(activity, Attempt.First, default);
+        queue.Add(activity, Attempt.First, default, outbox);
         queue.StartWhatFits(_log.State.View.Members[0].Key, default, outbox);
         Assert.Equal(queue.Running == 0, queue.HasResults);
         queue.OnClosed(activity, Attempt.First, accepted: false, outbox);

@@ -94,7 +94,7 @@ public sealed class CrowdedRunTests
         LocalRunQueue queue = new(_log.Settings, _log.State, null!, authorizer, _workers);
         ActivityId[] both = [new(_campaign.Graph.Id, 0), new(_campaign.Graph.Id, 1)];
         Outbox outbox = new();
-        Array.ForEach(both, activity => queue.Add(activity, Attempt.First, default));
+        Array.ForEach(both, activity => queue.Add(activity, Attempt.First, default, outbox));
         queue.StartWhatFits(_log.State.View.Members[0].Key, default, outbox);
         int started = outbox.Effects.OfType<Effect.Run>().Count();
         Array.ForEach(both, activity => queue.OnClosed(activity, Attempt.First, accepted: false, outbox));

@@ -43,6 +43,7 @@ internal sealed partial class LocalRunQueue
 
             // Its program is running already, so it does not wait for resources, and may have got all that it declares.
             run.Order = run.Order with { Sizer = null };
+            JoinTurns(run);
             run.Worker = workers.Adopt(activity, attempt, run.Order.Spec.Resources);
             Start(run, run.Order with { IsAdopted = true }, now, outbox);
             run.Note = campaign.NoteOf(activity.Index);

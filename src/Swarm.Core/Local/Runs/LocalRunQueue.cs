@@ -65,7 +65,7 @@ internal sealed partial class LocalRunQueue(
     internal int Running => _runs.Count - Queued;
 
     /// <summary>The number of queued runs.</summary>
-    internal int Queued => _queue.Count + CountWaitingJobs();
+    internal int Queued => _queue.Count + CountWaitingJobs() + _waitingCalls.Count;
 
     /// <summary>The resources of the runs on the agent's own cores.</summary>
     internal Resources Used => _used;
@@ -190,17 +190,33 @@ internal sealed partial class LocalRunQueue(
     private bool IsReserved(Resources needs) => _reserved.MilliCores > 0 || !HasRoomFor(needs);
 
     /// <summary>Queues an assignment.</summary>
-    internal void Add(ActivityId activity, Attempt attempt, Instant now)
+    internal void Add(ActivityId activity, Attempt attempt, Instant now, Outbox outbox)
     {
-        Run run = Create(activity, attempt, now);
+        // A call of a service can lose its turn and get the next in one entry.
+        if (_turns.Count > 0 && _runs.TryGetValue(activity, out Run? old) && old.Order.Spec.Service is { IsCall: true })
+        {
+            OnClosed(activity, old.Order.Attempt, accepted: false, outbox);
+        }
 
+        Run run = Create(activity, attempt, now);
         if (run.IsClusterJob)
         {
             return;
         }
 
         Kept.OnAssigned(run.Order);
+        if (JoinTurns(run))
+        {
+            _waitingCalls.Add(run);
+        }
+        else
+        {
+            Enqueue(run);
+        }
+    }
 
+    private void Enqueue(Run run)
+    {
         // A reuse check or a call of a service needs no resources, so it waits for no other run.
         _queue.Insert(run.Order.Spec.Resources.MilliCores > 0 ? _queue.Count : 0, run);
         _queued = _queued.Plus(run.Order.Spec.Resources);
@@ -410,6 +426,11 @@ internal sealed partial class LocalRunQueue(
         }
 
         Remove(run);
+        if (result.Outcome is ActivityOutcome.Succeeded)
+        {
+            PassTurn(result.Activity);
+        }
+
         _results.Add(run.Order.Reuse is null ? workers.Review(run.Worker, result, run.Since, now) : result);
         if (run.Worker is { } worker)
         {
@@ -455,6 +476,11 @@ internal sealed partial class LocalRunQueue(
         }
 
         Forget(activity, attempt);
+        if (!_runs.ContainsKey(activity))
+        {
+            PassTurn(activity);
+        }
+
         outbox.Add(accepted ? new Effect.Publish(activity, attempt) : new Effect.Discard(activity, attempt));
     }
 
@@ -606,6 +632,7 @@ internal sealed partial class LocalRunQueue(
     private void Remove(Run run)
     {
         _runs.Remove(run.Order.Activity);
+        _waitingCalls.Remove(run);
         if (run.IsClusterJob)
         {
             _jobs.Remove(run);

@@ -5,6 +5,9 @@ namespace Swarm.Core.State.Ledger;
 // The transitions that the ServiceTable asks for (docs/design/services.md).
 internal sealed partial class CampaignLedger
 {
+    private static readonly ChangeReason s_outOfTurn =
+        ChangeReason.Of(ErrorCode.None, StatusCause.GivenBack, "an earlier call of its service has not completed");
+
     /// <summary>Stops a service that has no further calls.</summary>
     internal void EndService(CampaignRecord campaign, int host, ApplyResult applied)
     {
@@ -31,6 +34,13 @@ internal sealed partial class CampaignLedger
         FailPermanently(campaign, call, new ChangeReason(ErrorCode.ServiceLost, message), applied);
     }
 
+    /// <summary>Ends the attempt of a call that has lost its turn, at no cost to the call.</summary>
+    internal void TakeBack(CampaignRecord campaign, int call, ApplyResult applied)
+    {
+        Close(campaign, call, false, applied);
+        NextAttempt(campaign, call, s_outOfTurn, applied);
+    }
+
     // The place of a service is agreed, so its calls need no auction.
     private void AssignIfCall(CampaignRecord campaign, int index, ApplyResult applied)
     {
@@ -42,6 +52,7 @@ internal sealed partial class CampaignLedger
 
         MemberKey holder = campaign.Activities[host].Holder;
         OpenAttempt(campaign, index, holder);
+        Services.OnAssigned(campaign, index);
         applied.Opened.Add((IdOf(campaign, index), campaign.Activities[index].Attempt, holder));
         RecordChange(campaign, index, ActivityState.Assigned, applied, ChangeReason.None);
     }

@@ -487,6 +487,13 @@ internal sealed partial class CampaignLedger
         }
 
         int index = result.Activity.Index;
+        if (Services.IsBehind(campaign, index))
+        {
+            TakeBack(campaign, index, applied);
+            AwaitParents(campaign, index, applied);
+            return;
+        }
+
         result = HasFacts ? result : result with { Outcome = result.Outcome.AsRead() };
         if (TryAwaitOutage(campaign, index, result.Outcome, applied))
         {
@@ -604,7 +611,8 @@ internal sealed partial class CampaignLedger
         CampaignRecord campaign, int index, ChangeReason reason, bool isOrderly, ApplyResult applied)
     {
         MemberKey holder = campaign.Activities[index].Holder;
-        if (!isOrderly && !campaign.IsReuseCheck(index) && _losses.Add(campaign, index, holder) is { } quarantine)
+        if (!isOrderly && !campaign.IsReuseCheck(index) && !Services.IsBehind(campaign, index)
+            && _losses.Add(campaign, index, holder) is { } quarantine)
         {
             FailPermanently(campaign, index, new ChangeReason(ErrorCode.Quarantined, quarantine), applied);
         }
@@ -971,9 +979,9 @@ internal sealed partial class CampaignLedger
 
     private bool TryNextAttempt(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
     {
-        if (campaign.IsReuseCheck(index))
+        if (campaign.IsReuseCheck(index) || Services.IsBehind(campaign, index))
         {
-            NextAttempt(campaign, index, reason, applied);
+            NextAttempt(campaign, index, campaign.IsReuseCheck(index) ? reason : s_outOfTurn, applied);
             return true;
         }
 

@@ -3,12 +3,15 @@ using Swarm.Core.Primitives;
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>
-/// Gives the calls of each service to its holder one at a time, in the order of the program, and ends the service after
-/// the last (docs/design/services.md). It has an entry while a service or one of its calls is unfinished.
+/// Gives the calls of each service to its holder in the order of the program, and ends the service after the last
+/// (docs/design/services.md). It has an entry while a service or one of its calls is unfinished.
 /// </summary>
 internal sealed class ServiceTable(CampaignLedger ledger)
 {
-    private readonly SortedDictionary<ActivityId, Calls> _all = [];
+    /// <summary>How many calls of one service can be assigned at once.</summary>
+    internal const int Window = 32;
+
+    private readonly SortedDictionary<ActivityId, ServiceCalls> _all = [];
 
     /// <summary>The activities that are the processes of services.</summary>
     internal IReadOnlyCollection<ActivityId> Hosts => _all.Keys;
@@ -34,9 +37,9 @@ internal sealed class ServiceTable(CampaignLedger ledger)
         }
 
         ActivityId id = new(campaign.Graph.Id, host);
-        _all.TryAdd(id, new Calls(host));
-        Calls calls = _all[id];
-        if (index == host || (calls.FindNext(campaign) == index && MayBegin(campaign, index, host)))
+        _all.TryAdd(id, new ServiceCalls(host));
+        ServiceCalls calls = _all[id];
+        if (index == host || (calls.FindNext(campaign) == index && MayBegin(campaign, index, host, calls)))
         {
             return false;
         }
@@ -45,21 +48,30 @@ internal sealed class ServiceTable(CampaignLedger ledger)
         return true;
     }
 
+    internal void OnAssigned(CampaignRecord campaign, int call) => CallsOf(campaign, call)!.Sent.Add(call);
+
     /// <summary>Notes that an activity has ended, waits for a parent again, or gets another attempt.</summary>
     internal void OnMoved(CampaignRecord campaign, int index)
     {
-        if (_all.Count > 0 && HostOf(campaign.Graph, index) is var host && host != index
-            && _all.TryGetValue(new(campaign.Graph.Id, host), out Calls? calls))
+        if (CallsOf(campaign, index) is { } calls)
         {
             calls.Waiting.Remove(index);
             calls.Rewind(index);
         }
     }
 
+    /// <summary>The first unfinished one of the calls that were assigned together with a call, or else that.</summary>
+    internal int FirstOpen(CampaignRecord campaign, int call) => CallsOf(campaign, call) is { } calls
+        && calls.Sent.Contains(call)
+            ? calls.Sent.First(one => one == call || !campaign.Activities[one].State.IsFinal()) : call;
+
+    /// <summary>Whether a call is assigned behind an unfinished one. The end of its attempt then means nothing.</summary>
+    internal bool IsBehind(CampaignRecord campaign, int index) => FirstOpen(campaign, index) < index;
+
     /// <summary>Passes on the turns that the changes of an entry have ended.</summary>
     internal void Settle(ApplyResult applied)
     {
-        foreach ((ActivityId host, Calls calls) in _all.Count == 0 ? [] : _all.ToArray())
+        foreach ((ActivityId host, ServiceCalls calls) in _all.Count == 0 ? [] : _all.ToArray())
         {
             if (ledger.Find(host.Campaign) is not { } campaign || !Settle(campaign, host.Index, calls, applied))
             {
@@ -73,25 +85,63 @@ internal sealed class ServiceTable(CampaignLedger ledger)
     internal void Load(SnapshotReader from) => from.Each(() =>
     {
         ActivityId host = from.Activity();
-        _all.Add(host, new Calls(host.Index));
+        _all.Add(host, new ServiceCalls(host.Index));
         _all[host].Load(from);
     });
 
-    private bool MayBegin(CampaignRecord campaign, int index, int host) =>
-        !campaign.Graph.Activities[index].Service!.IsCall
-        || (campaign.Activities[host] is { State: ActivityState.Running, Holder: var holder }
-            && ledger.View.Has(holder) && !ledger.IsSilent(holder.Agent));
+    // It has no effect that the log must have seen before the next call begins.
+    private static bool MayOverlap(ActivitySpec call) =>
+        call is { Service.IsCall: true, StartsOnce: false, Instrument: null };
+
+    private ServiceCalls? CallsOf(CampaignRecord campaign, int index) =>
+        _all.Count > 0 && HostOf(campaign.Graph, index) is var host && host != index
+            ? _all.GetValueOrDefault(new(campaign.Graph.Id, host)) : null;
+
+    private bool MayBegin(CampaignRecord campaign, int index, int host, ServiceCalls calls)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        bool hasRoom = calls.Sent is not [.., int last] || (last < index && calls.Sent.Count < Window
+            && MayOverlap(spec) && MayOverlap(campaign.Graph.Activities[last])
+            && calls.Sent.TrueForAll(one => campaign.Activities[one].State.IsOpen()));
+        return hasRoom && (!spec.Service!.IsCall
+            || (campaign.Activities[host] is { State: ActivityState.Running, Holder: var holder }
+                && ledger.View.Has(holder) && !ledger.IsSilent(holder.Agent)));
+    }
+
+    // The later calls must not overtake one that runs again, nor see the changes of one that a replay leaves out.
+    private void SettleSent(CampaignRecord campaign, ServiceCalls calls, ApplyResult applied)
+    {
+        int broken = calls.Sent.FindIndex(one => campaign.Activities[one].State switch
+        {
+            ActivityState.Created => true,
+            ActivityState.Failed or ActivityState.Canceled or ActivityState.Skipped =>
+                campaign.Graph.Activities[one].Service!.Recovery == ServiceRecovery.Replay,
+            _ => false,
+        });
+        int[] later = broken < 0 ? [] : [.. calls.Sent[broken..].Where(IsOpen)];
+        Array.ForEach(later, one => ledger.TakeBack(campaign, one, applied));
+        calls.Rewind(broken < 0 ? int.MaxValue : calls.Sent[broken]);
+        calls.Sent.RemoveAll(one => !IsOpen(one));
+        Array.ForEach(later, one => ledger.AwaitParents(campaign, one, applied));
+
+        bool IsOpen(int call) => campaign.Activities[call].State.IsOpen();
+    }
 
     // Returns whether the entry is still needed.
-    private bool Settle(CampaignRecord campaign, int host, Calls calls, ApplyResult applied)
+    private bool Settle(CampaignRecord campaign, int host, ServiceCalls calls, ApplyResult applied)
     {
+        SettleSent(campaign, calls, applied);
         int next;
         while ((next = calls.FindNext(campaign)) >= 0 && calls.Waiting.Contains(next))
         {
             ActivityState state = campaign.Activities[host].State;
-            if (MayBegin(campaign, next, host))
+            if (MayBegin(campaign, next, host, calls))
             {
                 ledger.AwaitParents(campaign, next, applied);
+            }
+            else if (calls.Sent.Count > 0 || !state.IsFinal())
+            {
+                return true;
             }
             else if (state == ActivityState.Completed)
             {
@@ -99,66 +149,19 @@ internal sealed class ServiceTable(CampaignLedger ledger)
                 ledger.Reset(campaign, host);
                 ledger.AwaitParents(campaign, host, applied);
             }
-            else if (state.IsFinal())
+            else
             {
                 ledger.FailWithoutService(campaign, next, host, applied);
             }
-            else
-            {
-                return true;
-            }
         }
 
-        if (next < 0 && (calls.HasEnd || !campaign.IsOpen)
+        bool isIdle = next < 0 && calls.Sent.Count == 0;
+        if (isIdle && (calls.HasEnd || !campaign.IsOpen)
             && campaign.Activities[host].State is var now && (now == ActivityState.Queued || now.IsOpen()))
         {
             ledger.EndService(campaign, host, applied);
         }
 
-        return next >= 0 || !campaign.Activities[host].State.IsFinal();
-    }
-
-    private sealed class Calls(int host)
-    {
-        private int _next = host + 1;
-
-        /// <summary>The calls that would be ready if it were their turn.</summary>
-        internal SortedSet<int> Waiting { get; } = [];
-
-        /// <summary>Whether the program has disposed of the service.</summary>
-        internal bool HasEnd { get; private set; }
-
-        internal void Save(SnapshotWriter to) => to.AddTagged(
-            (1, true, () => to.Add(_next)),
-            (2, Waiting.Count > 0, () => to.AddEach(Waiting, index => to.Add(index))),
-            (3, HasEnd, () => to.Add(true)));
-
-        internal void Load(SnapshotReader from) => from.Tagged(
-            (1, () => _next = from.Int32()),
-            (2, () => Waiting.UnionWith(from.List(from.Int32))),
-            (3, () => HasEnd = from.Flag()));
-
-        internal void Rewind(int index) => _next = Math.Min(_next, index);
-
-        /// <summary>The first unfinished call; -1 for none.</summary>
-        internal int FindNext(CampaignRecord campaign)
-        {
-            for (; _next < campaign.Activities.Length; _next++)
-            {
-                if (HostOf(campaign.Graph, _next) != host)
-                {
-                    continue;
-                }
-
-                if (!campaign.Activities[_next].State.IsFinal())
-                {
-                    return _next;
-                }
-
-                HasEnd |= campaign.Graph.Activities[_next].Service!.Role == ServiceRole.End;
-            }
-
-            return -1;
-        }
+        return !isIdle || !campaign.Activities[host].State.IsFinal();
     }
 }
