@@ -18,13 +18,26 @@ public sealed class ServiceQueries
         where record.State == ActivityState.Running
         select (host, $"{record.Holder.Agent} runs the service '{campaign.Spec(host.Index).Name}' of {host.Campaign}");
 
-    /// <summary>The open attempt of a call's service, if an agent holds it; else null.</summary>
-    public RunOrder? FindHost(ActivityId call, AgentId agent) => _ledger.Find(call.Campaign) is { } campaign
-        && ServiceTable.HostOf(campaign.Graph, call.Index) is >= 0 and var host
+    /// <summary>The turn of a call's attempt; null unless an agent holds both that and the call's service.</summary>
+    public ServiceTurn? FindTurn(RunOrder call, AgentId agent) => IsOpen(call, agent)
+        && _ledger.Find(call.Activity.Campaign) is { } campaign
+        && ServiceTable.HostOf(campaign.Graph, call.Activity.Index) is >= 0 and var host
         && campaign.Activities[host].Holder.Agent == agent && _ledger.OpenRunOf(campaign, host) is { } run
-            ? campaign.OrderOf(host, run) : null;
+            ? new(
+                campaign.OrderOf(host, run),
+                ChangesBefore(call.Activity).FirstOrDefault(-1),
+                _ledger.Services.FirstOpen(campaign, call.Activity.Index))
+            : null;
 
-    /// <summary>The completed calls that have changed a service before a call, the latest first.</summary>
+    /// <summary>Whether an agent still holds an attempt.</summary>
+    public bool IsOpen(RunOrder order, AgentId agent) => _ledger.Find(order.Activity.Campaign) is { } campaign
+        && campaign.Activities[order.Activity.Index].Holder.Agent == agent
+        && _ledger.OpenRunOf(campaign, order.Activity.Index) == order.Attempt;
+
+    /// <summary>
+    /// The calls that have changed a service before a call that has its turn, the latest first. Those that are still
+    /// open have succeeded at their agent.
+    /// </summary>
     public IEnumerable<int> ChangesBefore(ActivityId call)
     {
         CampaignRecord? campaign = _ledger.Find(call.Campaign);
@@ -32,7 +45,8 @@ public sealed class ServiceQueries
         while (campaign?.Graph.Activities[later].Service is { } use
             && campaign.Graph.TryFind(use.Previous, out int index) && index < later)
         {
-            if (campaign.Activities[later = index].State == ActivityState.Completed)
+            if (campaign.Activities[later = index].State is var state
+                && (state == ActivityState.Completed || state.IsOpen()))
             {
                 yield return index;
             }

@@ -203,22 +203,50 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     }
 
     [RequiresTool("nats-server", "python3")]
-    public async Task A_service_and_its_running_call_survive_a_restart_of_their_agent()
+    public async Task A_restart_of_its_agent_repeats_no_call_whether_that_succeeds_or_fails()
     {
         TestSwarm swarm = await UseCounterAsync();
-        string go = swarm.Home.File("go");
+        string[] gates = [swarm.Home.File("go"), swarm.Home.File("fail")];
         Task<CommandResult> run = RunAsync(swarm.Home, $$"""
             var counter = c.Service("counter").Python("counter.py:Counter", 1);
-            await c.Step("wait").Call(counter, "wait", "{{go}}").AtMostOnce();
+            for (int i = 0; i < 100; i++)
+            {
+                c.Step("add", i).Call(counter, "add", 1);
+                if (i == 50) c.Step("wait").Call(counter, "wait", "{{gates[0]}}");
+            }
+
+            try { await c.Step("jam").Call(counter, "jam", "{{gates[1]}}").AtMostOnce(); }
+            catch (FunctionException e) { Console.WriteLine($"= {e.TypeName}"); }
             Console.WriteLine($"= {await c.Step("total").Call<int>(counter, "total")}");
             """);
-        await Until.HoldsAsync(() => swarm.Executions().Contains("waiting"), Limit, "the call runs");
+        foreach ((int earlier, string gate) in gates.Index())
+        {
+            await Until.HoldsAsync(() => run.IsCompleted || swarm.Executions().Count > earlier + 1, Limit, "it runs");
+            (await swarm.RunAsync("agent", "restart")).AssertSuccess();
+            File.WriteAllText(gate, "");
+        }
 
-        (await swarm.RunAsync("agent", "restart")).AssertSuccess();
-        File.WriteAllText(go, "");
+        Assert.Equal(["= ValueError", "= 103"], LinesOf((await run).AssertSuccess()));
+        Assert.Equal(["made", "waiting", "waiting"], swarm.Executions());
+    }
 
-        Assert.Equal(["= 2"], LinesOf((await run).AssertSuccess()));
-        Assert.Equal(["made", "waiting"], swarm.Executions());
+    [RequiresTool("nats-server", "python3")]
+    public async Task The_calls_that_were_sent_behind_a_failed_one_wait_for_its_retry_and_do_not_see_its_change()
+    {
+        TestSwarm swarm = await UseCounterAsync();
+        CommandResult run = await RunAsync(swarm.Home, """
+            var counter = c.Service("counter").Python("counter.py:Counter", 0).Replayable();
+            c.Step("before").Call(counter, "add", 5);
+            var spoil = c.Step("spoil").Call(counter, "spoil").Retry(1);
+            for (int i = 0; i < 40; i++) c.Step("add", i).Call(counter, "add", 1);
+            Console.WriteLine($"= {await c.Step("total").Call<int>(counter, "total")}");
+            try { await spoil; }
+            catch (FunctionException) { }
+            """);
+
+        Assert.Equal(["= 45"], LinesOf(run.AssertSuccess()));
+        Assert.Equal(["made", "made", "made"], swarm.Executions());
+        Assert.Contains("MiB", (await swarm.RunAsync("activity", "show", "last/total")).Output);
     }
 
     [RequiresTool("nats-server")]
@@ -236,12 +264,11 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
         run.AssertEnded(ExitCode.Usage);
         Assert.Contains("a replay of its service would repeat it", run.Error);
         Assert.Contains("a call has the resources", run.Error);
-        Assert.Contains("run on an agent's own host", run.Error);
+        Assert.Contains("is no batch job", run.Error);
     }
 
-    private async Task<TestSwarm> UseCounterAsync()
+    internal static TestSwarm WriteCounter(TestSwarm swarm)
     {
-        TestSwarm swarm = await solo.UseAsync();
         File.Delete(swarm.ExecutionLog);
         swarm.Home.File("counter.py", $"""
             import os, time
@@ -267,7 +294,12 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
                         print("still waiting")
                         time.sleep(0.05)
                     self.total += 1
+                def jam(self, path):
+                    self.wait(path)
+                    raise ValueError()
             """);
         return swarm;
     }
+
+    private async Task<TestSwarm> UseCounterAsync() => WriteCounter(await solo.UseAsync());
 }

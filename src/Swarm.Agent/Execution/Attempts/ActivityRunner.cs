@@ -8,6 +8,7 @@ using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Execution.Services;
 using Swarm.Agent.Execution.Stages;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -177,6 +178,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         ServeProgram = ServeProgram,
         QueryServices = QueryServices,
+        FindService = order => _runs.GetValueOrDefault((order.Activity, order.Attempt)) is { } run
+            ? run.Lease?.Service ?? new LocalService(run.Scope.Workspace) : null,
         Stopping = _stopToken,
     };
 

@@ -49,6 +49,9 @@ internal sealed record AttemptServices(
     /// <summary>Asks the core about services; null if there is no core.</summary>
     internal Func<Func<ServiceQueries, object?>, CancellationToken, Task<object?>>? QueryServices { get; init; }
 
+    /// <summary>Finds the place of a service's attempt, or null if this process does not run that.</summary>
+    internal Func<RunOrder, IServicePlace?>? FindService { get; init; }
+
     /// <summary>Canceled when the agent's process stops.</summary>
     internal CancellationToken Stopping { get; init; }
 

@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Execution.Executors;
@@ -23,6 +24,9 @@ internal interface IWorkerLease : IDisposable
 
     /// <summary>What the agent's next process needs to find the run.</summary>
     string Place { get; }
+
+    /// <summary>Reaches the attempt's process, if that is a service.</summary>
+    IServicePlace Service { get; }
 
     /// <summary>The time since the attempt was placed on the worker.</summary>
     TimeSpan Age { get; }

@@ -9,8 +9,7 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Services;
 
 /// <summary>Repeats a completed call in a new process of its service. The log keeps the first result.</summary>
-/// <param name="service">The attempt of the service.</param>
-internal sealed class CallReplay(AttemptServices services, IExecutor executor, RunOrder service)
+internal sealed class CallReplay(AttemptServices services, IExecutor executor, ServiceProcess service)
 {
     /// <returns>A warning if the value is not the logged one; null also if the process has ended.</returns>
     /// <exception cref="SwarmException">The call fails this time, or an input is gone.</exception>

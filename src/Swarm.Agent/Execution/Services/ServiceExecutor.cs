@@ -14,11 +14,10 @@ namespace Swarm.Agent.Execution.Services;
 /// </summary>
 internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession session) : IExecutor
 {
-    private static readonly TimeSpan s_maxPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_notePause = TimeSpan.FromSeconds(1);
 
     private readonly List<string> _warnings = [];
-    private (RunOrder Service, ServiceLink Link)? _ready;
+    private (ServiceProcess Service, ServiceLink Link)? _ready;
 
     public bool CopiesWorkspace => true;
 
@@ -38,15 +37,15 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
     {
         while (_ready is null)
         {
-            (RunOrder service, ServiceLink link, int logged) = await ConnectAsync(cancellationToken);
+            ServiceProcess service = await FindServiceAsync(cancellationToken);
+            ServiceLink link = await OpenAsync(service, cancellationToken);
             _ready = (service, link);
-            if (!IsInStep(link, logged))
+            RequireAllowed(service);
+            if (!IsInStep(link, service.Turn.Changed))
             {
                 _ready = null;
-                using (link)
-                {
-                    await RecoverAsync(service, link, logged, cancellationToken);
-                }
+                link.Dispose();
+                await RecoverAsync(service, link.Changed, cancellationToken);
             }
         }
     }
@@ -56,7 +55,8 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
     {
         // An adopted call is sent again, and the service gives the answer that it has kept.
         await AwaitPlaceAsync(cancellationToken);
-        (RunOrder service, ServiceLink link) = _ready!.Value;
+        (ServiceProcess service, ServiceLink link) = _ready!.Value;
+        attempt.SetPlace($"{service.Turn.Service.Attempt}");
         await using ServicePrograms programs = new(attempt, service, link);
         PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
         PluginOutcome outcome;
@@ -69,13 +69,14 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
             // A canceled method goes on, and the instrument's next user waits for this attempt. The service greets
             // again when the method has returned.
             link.Dispose();
-            (await ServiceLink.TryOpenAsync(WorkspaceOf(service), attempt.Services.Stopping))?.Dispose();
+            (await service.OpenAsync(attempt.Order, attempt.Services.Stopping))?.Dispose();
             throw;
         }
 
-        if (programs.IsLost || outcome.Code == ErrorCode.TimedOut)
+        if (outcome.Code == ErrorCode.TimedOut)
         {
-            await AwaitEndAsync(service, cancellationToken);
+            // Nothing else can interrupt a method.
+            await service.KillAsync(cancellationToken);
         }
 
         return programs.IsLost ? new(staged, Lost("has ended during the call"))
@@ -83,48 +84,60 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
     }
 
     // A call that has failed or was canceled may have changed the state too, which only a replay can undo.
-    private bool IsInStep(ServiceLink link, int logged) => link.Answered == Call.Index || Use.Recovery switch
+    private bool IsInStep(ServiceLink link, int logged) => Use.Recovery switch
     {
         ServiceRecovery.Restart => true,
         ServiceRecovery.Replay => link.Changed == logged,
         _ => logged <= link.Changed && link.Changed <= Call.Index,
     };
 
-    private async Task RecoverAsync(RunOrder service, ServiceLink link, int logged, CancellationToken cancellationToken)
+    // The service was placed before its calls were known.
+    private void RequireAllowed(ServiceProcess service)
+    {
+        if (service.Place?.Worker is { GetsKeptData: false } worker
+            && KeptData.Marked(attempt.Order.Graph, attempt.Order.Graph.Activities[Call.Index]).StaysAtSite)
+        {
+            throw new SwarmException(
+                ErrorCode.PluginRefused,
+                $"its data stays at the site, but {Name} runs on a worker of the group '{worker.Group}'; place the "
+                + "service elsewhere, or give that group 'keptData'");
+        }
+    }
+
+    private async Task RecoverAsync(ServiceProcess service, int changed, CancellationToken cancellationToken)
     {
         if (Use.Recovery == ServiceRecovery.None)
         {
             throw new SwarmException(
                 ErrorCode.ServiceLost,
-                link.Changed > Call.Index ? $"it cannot run again, because later calls have changed {Name}"
+                changed > Call.Index ? $"it cannot run again, because later calls have changed {Name}"
                 : $"{Name} has started anew, without the state of its earlier calls; to go on then, declare it "
                     + "Replayable() or Stateless()");
         }
 
         int[] missing = await QueryAsync(
-            core => core.ChangesBefore(Call).TakeWhile(index => index >= link.Changed).Reverse().ToArray(),
+            core => core.ChangesBefore(Call).TakeWhile(index => index >= changed).Reverse().ToArray(),
             cancellationToken);
-        if (link.Changed > logged || (link.Changed >= 0 && missing[0] != link.Changed))
+        if (changed >= 0 && missing.FirstOrDefault(-1) != changed)
         {
-            link.Kill();
-            await AwaitEndAsync(service, cancellationToken);
+            await service.KillAsync(cancellationToken);
             return;
         }
 
-        link.Dispose();
-        missing = missing[(link.Changed < 0 ? 0 : 1)..];
+        missing = missing[(changed < 0 ? 0 : 1)..];
         await attempt.ReportStagingAsync($"{Name} repeats {missing.Length} calls");
-        await ReplayAsync(service, link.Changed, missing, cancellationToken);
+        await ReplayAsync(service, changed, missing, cancellationToken);
     }
 
-    private async Task ReplayAsync(RunOrder service, int changed, int[] calls, CancellationToken cancellationToken)
+    private async Task ReplayAsync(
+        ServiceProcess service, int changed, int[] calls, CancellationToken cancellationToken)
     {
         CallReplay replay = new(attempt.Services, this, service);
         foreach (int index in calls)
         {
             (RunOrder past, OutputManifest? outputs) =
                 await QueryAsync(core => core.PastOf(Call with { Index = index }), cancellationToken);
-            using ServiceLink? link = await ServiceLink.TryOpenAsync(WorkspaceOf(service), cancellationToken);
+            using ServiceLink? link = await service.OpenAsync(past, cancellationToken);
             if (link?.Changed != changed)
             {
                 return;
@@ -136,56 +149,27 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
         }
     }
 
-    // The service listens once its object is made, which may take minutes.
-    private async Task<(RunOrder Service, ServiceLink Link, int Logged)> ConnectAsync(
-        CancellationToken cancellationToken)
+    // Only the process to which an adopted call was sent knows whether it has run.
+    private async Task<ServiceProcess> FindServiceAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(core => core.FindTurn(attempt.Order, attempt.Services.Agent), cancellationToken) is { } turn
+        && (attempt.Adopted is not { } sent || sent.Place == $"{turn.Service.Attempt}")
+            ? new(attempt, turn) : throw new StagingEndedException(Lost("has ended"));
+
+    private async Task<ServiceLink> OpenAsync(ServiceProcess service, CancellationToken cancellationToken)
     {
-        for (int tries = 1; ; tries++)
+        Task<ServiceLink?> opening = service.OpenAsync(attempt.Order, cancellationToken);
+        await ((Task)opening).WaitAsync(s_notePause, attempt.Services.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!opening.IsCompleted)
         {
-            (RunOrder? service, int logged) = await QueryAsync(
-                core => (core.FindHost(Call, attempt.Services.Agent), core.ChangesBefore(Call).FirstOrDefault(-1)),
-                cancellationToken);
-            if (service is null)
-            {
-                throw new StagingEndedException(Lost("has ended"));
-            }
-
-            Task<ServiceLink?> opening = ServiceLink.TryOpenAsync(WorkspaceOf(service), cancellationToken);
-            await ((Task)opening).WaitAsync(s_notePause, attempt.Services.Time, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!opening.IsCompleted)
-            {
-                await attempt.ReportStagingAsync($"{Name} is still busy with a call that was interrupted");
-            }
-
-            if (await opening is { } link)
-            {
-                return (service, link, logged);
-            }
-
-            await PauseAsync(tries, cancellationToken);
-        }
-    }
-
-    // Until the log has the end, it would give the next attempt of the call to the same dead process.
-    private async Task AwaitEndAsync(RunOrder service, CancellationToken cancellationToken)
-    {
-        for (int tries = 1; service.Attempt == await FindRunAsync(); tries++)
-        {
-            await PauseAsync(tries, cancellationToken);
+            await attempt.ReportStagingAsync($"it waits for {Name}, which is starting, busy or out of reach");
         }
 
-        Task<Attempt?> FindRunAsync() =>
-            QueryAsync(core => core.FindHost(Call, attempt.Services.Agent)?.Attempt, cancellationToken);
+        return await opening ?? throw new StagingEndedException(Lost("has ended"));
     }
-
-    private Task PauseAsync(int tries, CancellationToken cancellationToken) =>
-        Task.Delay(s_maxPause * Math.Min(1, tries / 50.0), attempt.Services.Time, cancellationToken);
 
     private ActivityOutcome.Released Lost(string how) => new(ErrorCode.JobLost, $"{Name} {how}");
 
-    private Workspace WorkspaceOf(RunOrder service) => new(attempt.Services.Fabric.Folders, service);
-
-    private async Task<T> QueryAsync<T>(Func<ServiceQueries, T> query, CancellationToken cancellationToken) =>
-        (T)(await attempt.Services.QueryServices!(core => query(core), cancellationToken))!;
+    private Task<T> QueryAsync<T>(Func<ServiceQueries, T> query, CancellationToken cancellationToken) =>
+        ServiceProcess.QueryAsync(attempt, query, cancellationToken);
 }

@@ -1,10 +1,11 @@
 using System.Formats.Tar;
 using System.Net.Sockets;
-using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Services;
 
@@ -14,47 +15,41 @@ namespace Swarm.Agent.Execution.Services;
 /// </summary>
 internal sealed class ServiceLink : IDisposable
 {
-    private const int SocketLevel = 1;
-    private const int PeerCredentials = 17;
+    private const int HeadBytes = 3 + (2 * sizeof(long)) + sizeof(ushort);
 
     private readonly NetworkStream _stream;
 
     private ServiceLink(NetworkStream stream) => _stream = stream;
 
-    /// <summary>The index of the last call that may have changed the process's state; -1 for none.</summary>
+    /// <summary>
+    /// The index of the last call that may have changed the state which this call sees, or has seen if the process has
+    /// its answer already; -1 for none.
+    /// </summary>
     internal int Changed { get; private set; }
-
-    /// <summary>The index of the call whose answer the process still has; -1 for none.</summary>
-    internal int Answered { get; private set; }
 
     public void Dispose() => _stream.Dispose();
 
-    /// <summary>Connects, and waits until the service is free; null if it does not listen.</summary>
-    internal static async Task<ServiceLink?> TryOpenAsync(Workspace service, CancellationToken cancellationToken)
+    /// <summary>Connects, and waits until the service is free; null if it does not answer.</summary>
+    internal static async Task<ServiceLink?> TryOpenAsync(
+        IServicePlace place, RunOrder call, CancellationToken cancellationToken)
     {
-        // The service could replace its socket by a link to one that only the agent may use.
-        string name = Path.Combine(Path.GetRelativePath(service.Root, service.WorkingDir), ServiceUse.Socket);
-        int descriptor = Libc.Open(Path.Combine(service.Root, name), Libc.PathOnly | Libc.CloseOnExec);
-        using SafeFileHandle found = new(descriptor, ownsHandle: descriptor >= 0);
-        string path = $"/proc/self/fd/{descriptor}";
-        if (descriptor < 0 || FileCalls.RealPath(path) != $"{FileCalls.RealPath(service.Root)}/{name}")
+        Socket? socket = await place.TryConnectAsync(cancellationToken);
+        if (socket is null)
         {
             return null;
         }
 
-        Socket? socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
             ServiceLink link = new(new NetworkStream(socket, ownsSocket: true));
-            byte[] greeting = new byte[2 * sizeof(int)];
-            await link._stream.ReadExactlyAsync(greeting, cancellationToken);
-            link.Changed = BitConverter.ToInt32(greeting);
-            link.Answered = BitConverter.ToInt32(greeting, sizeof(int));
-            socket = null;
+            byte[] greeting =
+                [.. BitConverter.GetBytes(call.Activity.Index), .. BitConverter.GetBytes(call.Attempt.Number)];
+            await link._stream.WriteAsync(greeting, cancellationToken);
+            await link._stream.ReadExactlyAsync(greeting.AsMemory(0, sizeof(int)), cancellationToken);
+            (link.Changed, socket) = (BitConverter.ToInt32(greeting), null);
             return link;
         }
-        catch (Exception gone) when (gone is SocketException or IOException)
+        catch (IOException)
         {
             return null;
         }
@@ -64,20 +59,9 @@ internal sealed class ServiceLink : IDisposable
         }
     }
 
-    /// <summary>Kills the service's process.</summary>
-    internal void Kill()
-    {
-        byte[] credentials = new byte[3 * sizeof(int)];
-        _stream.Socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
-        if (BitConverter.ToInt32(credentials) is > 1 and int process)
-        {
-            _ = Libc.Kill(process, Libc.SignalKill);
-        }
-    }
-
-    /// <summary>Runs a call, and puts the files that it has written into its folder.</summary>
-    /// <returns>Its exit code and its logged value, if it gave that; null if the process has ended.</returns>
-    internal async Task<(int ExitCode, byte[]? Answer)?> CallAsync(
+    /// <summary>Runs the call, and puts the files that it has written into its folder.</summary>
+    /// <returns>Null if the connection has ended.</returns>
+    internal async Task<ServiceAnswer?> CallAsync(
         ServiceRequest call, OutputPipe output, OutputPipe error, CancellationToken cancellationToken)
     {
         try
@@ -88,8 +72,6 @@ internal sealed class ServiceLink : IDisposable
         catch (Exception gone) when (gone is EndOfStreamException or SocketException
             or IOException { InnerException: SocketException })
         {
-            // A process that has only dropped the call would be awaited for ever.
-            Kill();
             return null;
         }
     }
@@ -108,7 +90,7 @@ internal sealed class ServiceLink : IDisposable
         string[] files = FolderArchive.EntriesOf(call.Folder);
         byte[] request =
         [
-            .. BitConverter.GetBytes(call.Index), .. BitConverter.GetBytes(call.IsChange),
+            .. BitConverter.GetBytes(call.FirstOpen), .. BitConverter.GetBytes(call.IsChange),
             .. BitConverter.GetBytes(files is not []), .. FunctionHost.RequestOf("", call.Variables),
         ];
         await _stream.WriteAsync(request, cancellationToken);
@@ -116,13 +98,16 @@ internal sealed class ServiceLink : IDisposable
         _stream.Socket.Shutdown(SocketShutdown.Send);
     }
 
-    private async Task<(int ExitCode, byte[]? Answer)> ReceiveAsync(
+    private async Task<ServiceAnswer> ReceiveAsync(
         string folder, OutputPipe[] printed, CancellationToken cancellationToken)
     {
-        byte[] head = new byte[3 + sizeof(ushort)];
+        byte[] head = new byte[HeadBytes];
         await _stream.ReadExactlyAsync(head, cancellationToken);
-        (bool hasFailed, bool hasFiles, bool hasValue) = (head[0] != 0, head[1] != 0, head[2] != 0);
-        byte[] value = new byte[Math.Min(BitConverter.ToUInt16(head, 3), (ushort)LoggedValues.MaxBytes)];
+        using BinaryReader fields = new(new MemoryStream(head));
+        (bool hasFailed, bool hasFiles) = (fields.ReadBoolean(), fields.ReadBoolean());
+        ProgramUsage usage = new(Math.Max(0, fields.ReadInt64()), Math.Max(0, fields.ReadInt64()));
+        bool hasValue = fields.ReadBoolean();
+        byte[] value = new byte[Math.Min(fields.ReadUInt16(), (ushort)LoggedValues.MaxBytes)];
         await _stream.ReadExactlyAsync(value, cancellationToken);
         await using TarReader files = new(_stream, leaveOpen: true);
         while (hasFiles && await files.GetNextEntryAsync(copyData: false, cancellationToken) is { } entry)
@@ -134,7 +119,7 @@ internal sealed class ServiceLink : IDisposable
 
         // An archive that is cut between two files looks complete.
         await _stream.ReadExactlyAsync(new byte[hasFiles ? 1 : 0], cancellationToken);
-        return (hasFailed ? 1 : 0, hasValue ? value : null);
+        return new(hasFailed, hasValue ? value : null, usage);
     }
 
     // A sandbox has written the archive, so links are left out. An input may be a link to stored content.

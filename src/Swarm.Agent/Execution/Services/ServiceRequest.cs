@@ -5,10 +5,9 @@ namespace Swarm.Agent.Execution.Services;
 /// <summary>A call as its service gets it.</summary>
 /// <param name="Order">The call's attempt.</param>
 /// <param name="Folder">Its working directory, with its inputs.</param>
-internal sealed record ServiceRequest(RunOrder Order, string Folder)
+/// <param name="FirstOpen">The first call whose result the log lacks. The service forgets the earlier answers.</param>
+internal sealed record ServiceRequest(RunOrder Order, string Folder, int FirstOpen)
 {
-    internal int Index => Order.Activity.Index;
-
     internal bool IsChange => Order.Spec.Service!.Role == ServiceRole.Change;
 
     /// <summary>The variables that describe it. The process keeps all others of its own.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Formats.Tar;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
@@ -17,9 +18,8 @@ internal sealed class ServiceServer(CodeContext code, object service)
     private readonly string? _code = Environment.GetEnvironmentVariable(FunctionCalls.CodeVariable)?.Split('-')[0];
     private readonly int[] _streams = [Duplicate(1), Duplicate(2)];
     private readonly ServiceState _state = new(service, Environment.CurrentDirectory);
+    private readonly SortedDictionary<int, Answer> _answers = [];
     private int _changed;
-    private int _answered = -1;
-    private byte[] _answer = [];
 
     private string Folder => Path.Combine(_home, CallFolder);
 
@@ -52,36 +52,75 @@ internal sealed class ServiceServer(CodeContext code, object service)
     [DllImport("libc", EntryPoint = "dup2")]
     private static extern int Duplicate(int from, int to);
 
+    private static long PeakBytes()
+    {
+        using Process self = Process.GetCurrentProcess();
+        return self.PeakWorkingSet64;
+    }
+
     private void Serve(NetworkStream link)
     {
-        link.Write([.. BitConverter.GetBytes(_changed), .. BitConverter.GetBytes(_answered)]);
         using BinaryReader request = new(link, Encoding.UTF8, leaveOpen: true);
-        (int index, bool isChange, bool hasFiles) = (request.ReadInt32(), request.ReadBoolean(), request.ReadBoolean());
+        (int index, int attempt) = (request.ReadInt32(), request.ReadInt32());
+        Answer? answer = _answers.GetValueOrDefault(index) is { } kept && (kept.Failed ?? attempt) == attempt
+            ? kept : null;
+        link.Write(BitConverter.GetBytes(answer?.Seen ?? _changed));
+        (int firstOpen, bool isChange, bool hasFiles) =
+            (request.ReadInt32(), request.ReadBoolean(), request.ReadBoolean());
         byte[] text = new byte[request.ReadInt32()];
         link.ReadExactly(text);
-        bool hasFailed = false;
-        if (index == _answered)
-        {
-            link.CopyTo(Stream.Null);
-        }
-        else
+        if (answer is null)
         {
             string[] inputs = Receive(link, hasFiles);
-            _state.Save(_changed);
-            (_changed, _answered) = (isChange ? index : _changed, -1);
-            string[] printed = [Redirect(1), Redirect(2)];
-            hasFailed = !Call([.. Encoding.UTF8.GetString(text).Split('\0').Skip(1).Select(one => one.Split('=', 2))]);
-            _ = Duplicate(_streams[0], 1) + Duplicate(_streams[1], 2);
-            IEnumerable<string> empty = printed.Where(path => new FileInfo(path) is { Exists: true, Length: 0 });
-            Array.ForEach([.. inputs.Where(File.Exists), .. empty], File.Delete);
-            _answered = hasFailed ? -1 : index;
+            ForgetOthers(firstOpen, index);
+            _state.Save(_changed, firstOpen);
+            answer = _answers[index] = Run(index, attempt, Encoding.UTF8.GetString(text), inputs);
+            _changed = isChange ? index : _changed;
         }
 
-        string[] files = FolderArchive.EntriesOf(Folder);
-        link.Write([hasFailed ? (byte)1 : (byte)0, files is [] ? (byte)0 : (byte)1, .. _answer]);
+        link.CopyTo(Stream.Null);
+        link.Write(answer.Head);
 #pragma warning disable VSTHRD002 // The process has nothing else to do.
-        FolderArchive.WriteAsync(Folder, files, link, default).GetAwaiter().GetResult();
+        FolderArchive.WriteAsync(FolderOf(index), answer.Files, link, default).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
+    }
+
+    private string FolderOf(int index) => $"{Folder}-{index}";
+
+    // The log has the earlier results, and the later ones have seen a state without this call.
+    private void ForgetOthers(int firstOpen, int index)
+    {
+        foreach (int other in _answers.Keys.Where(one => one < firstOpen || one >= index).ToArray())
+        {
+            if (_answers.Remove(other, out Answer? old) && old.Files is not [])
+            {
+                Directory.Delete(FolderOf(other), recursive: true);
+            }
+        }
+    }
+
+    private Answer Run(int index, int attempt, string variables, string[] inputs)
+    {
+        string[] printed = [Redirect(1), Redirect(2)];
+        TimeSpan before = Environment.CpuUsage.TotalTime;
+        byte[]? value = Call([.. variables.Split('\0').Skip(1).Select(one => one.Split('=', 2))]);
+        long cpuMicros = (long)(Environment.CpuUsage.TotalTime - before).TotalMicroseconds;
+        _ = Duplicate(_streams[0], 1) + Duplicate(_streams[1], 2);
+        IEnumerable<string> empty = printed.Where(path => new FileInfo(path) is { Exists: true, Length: 0 });
+        Array.ForEach([.. inputs.Where(File.Exists), .. empty], File.Delete);
+        string[] files = [];
+        if (FolderArchive.EntriesOf(Folder) is not [])
+        {
+            Directory.Move(Folder, FolderOf(index));
+            files = FolderArchive.EntriesOf(FolderOf(index));
+        }
+
+        byte[] head =
+        [
+            .. BitConverter.GetBytes(value is null), .. BitConverter.GetBytes(files is not []),
+            .. BitConverter.GetBytes(cpuMicros), .. BitConverter.GetBytes(PeakBytes()), .. value ?? [0, 0, 0],
+        ];
+        return new Answer(_changed, value is null ? attempt : null, head, files);
     }
 
     // A file takes what the call prints, also while its agent restarts. Returns its path.
@@ -96,8 +135,7 @@ internal sealed class ServiceServer(CodeContext code, object service)
     // Returns the paths of the files.
     private string[] Receive(NetworkStream link, bool hasFiles)
     {
-        _answered = -1;
-        if (Directory.Exists(Folder))
+        if (Directory.Exists(Folder) && Directory.EnumerateFileSystemEntries(Folder).Any())
         {
             Directory.Delete(Folder, recursive: true);
         }
@@ -107,13 +145,13 @@ internal sealed class ServiceServer(CodeContext code, object service)
         {
             TarFile.ExtractToDirectory(link, Folder, overwriteFiles: true);
             link.ReadExactly(new byte[1]);
-            link.CopyTo(Stream.Null);
         }
 
         return Directory.GetFiles(Folder, "*", SearchOption.AllDirectories);
     }
 
-    private bool Call(string[][] variables)
+    // Returns the part of the answer with the value; null after a failure.
+    private byte[]? Call(string[][] variables)
     {
         variables = [.. variables, ["SWARM_OUTPUTDIR", Folder]];
         Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], variable[1]));
@@ -121,10 +159,9 @@ internal sealed class ServiceServer(CodeContext code, object service)
         using AnswerStream? value =
             Environment.GetEnvironmentVariable(FunctionCalls.AnswerVariable) is null ? null : new();
         bool isDone = HasSameCode() && CallRun.Run(code, value, service) == 0;
-        _answer = isDone && value?.Answer is [1, ..] answer ? answer : [0, 0, 0];
         Environment.CurrentDirectory = _home;
         Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], null));
-        return isDone;
+        return !isDone ? null : value?.Answer is [1, ..] answer ? answer : [0, 0, 0];
     }
 
     private bool HasSameCode()
@@ -151,4 +188,11 @@ internal sealed class ServiceServer(CodeContext code, object service)
             (service as IDisposable)?.Dispose();
         }
     }
+
+    /// <summary>The end of a call, which is kept until the log has it.</summary>
+    /// <param name="Seen">The last call before it that may have changed the object.</param>
+    /// <param name="Failed">Its attempt if that has failed, because another must run again; else null.</param>
+    /// <param name="Head">What is sent before the files.</param>
+    /// <param name="Files">The files that it has written.</param>
+    private sealed record Answer(int Seen, int? Failed, byte[] Head, string[] Files);
 }

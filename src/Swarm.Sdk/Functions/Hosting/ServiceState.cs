@@ -19,6 +19,7 @@ internal sealed class ServiceState(object service, string home)
     private TimeSpan _pause;
     private long _savedAt;
     private int _saved = -1;
+    private string? _draft;
 
     /// <summary>Loads the latest state, and returns the index of its last call; -1 if there is none.</summary>
     internal int Restore()
@@ -32,23 +33,27 @@ internal sealed class ServiceState(object service, string home)
         return _saved;
     }
 
-    /// <summary>Saves if that is due. The agent has just found that the state agrees with the log.</summary>
-    internal void Save(int changed)
+    /// <summary>Saves if that is due. A state counts only once the log has all of its calls.</summary>
+    /// <param name="changed">The last call that may have changed the object.</param>
+    /// <param name="firstOpen">The first call whose result the log lacks.</param>
+    internal void Save(int changed, int firstOpen)
     {
-        if (!_isReplayable || changed == _saved || Stopwatch.GetElapsedTime(_savedAt) < _pause
-            || MethodOf("SaveCheckpoint") is not { } save)
+        if (_isReplayable && _draft is null && changed != _saved && Stopwatch.GetElapsedTime(_savedAt) >= _pause
+            && MethodOf("SaveCheckpoint") is { } save)
         {
-            return;
+            long start = Stopwatch.GetTimestamp();
+            Invoke(save, _draft = Directory.CreateDirectory($"{_folder}-{changed}").FullName);
+            _pause = s_minPause + (TimeParts * Stopwatch.GetElapsedTime(start));
+            (_saved, _savedAt) = (changed, Stopwatch.GetTimestamp());
         }
 
-        long start = Stopwatch.GetTimestamp();
-        string draft = Directory.CreateDirectory($"{_folder}-{changed}").FullName;
-        Invoke(save, draft);
-        string[] earlier = Directory.GetDirectories(Directory.CreateDirectory(_folder).FullName);
-        Directory.Move(draft, FolderOf(changed));
-        Array.ForEach(earlier, state => Directory.Delete(state, recursive: true));
-        _pause = s_minPause + (TimeParts * Stopwatch.GetElapsedTime(start));
-        (_saved, _savedAt) = (changed, Stopwatch.GetTimestamp());
+        if (_draft is not null && _saved < firstOpen)
+        {
+            string[] earlier = Directory.GetDirectories(Directory.CreateDirectory(_folder).FullName);
+            Directory.Move(_draft, FolderOf(_saved));
+            Array.ForEach(earlier, state => Directory.Delete(state, recursive: true));
+            _draft = null;
+        }
     }
 
     private string FolderOf(int index) => Path.Combine(_folder, index.ToString(CultureInfo.InvariantCulture));
@@ -56,6 +61,6 @@ internal sealed class ServiceState(object service, string home)
     private MethodInfo? MethodOf(string name) => service.GetType().GetMethod(name, [typeof(string)]) is { } method
         && method.ReturnType == typeof(void) ? method : null;
 
-    private void Invoke(MethodInfo method, string folder) =>
-        method.Invoke(service, BindingFlags.DoNotWrapExceptions, null, [folder], null);
+    // Its exception stays wrapped, so that the server cannot take it for a lost connection.
+    private void Invoke(MethodInfo method, string folder) => method.Invoke(service, [folder]);
 }

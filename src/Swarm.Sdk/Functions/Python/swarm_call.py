@@ -24,6 +24,7 @@ import select
 import shutil
 import signal
 import socket
+import stat
 import struct
 import sys
 import tarfile
@@ -36,7 +37,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 VALUE, ATTACHMENTS, STATE = "value.json", "value.json.files", ".swarm-state"
-MAX_LOGGED_BYTES, MAX_INLINE_ITEMS = 2048, 4096
+MAX_LOGGED_BYTES, MAX_INLINE_ITEMS, BUFFER_BYTES = 2048, 4096, 1 << 18
 CODES = {"<f8": "d", "<f4": "f", "<f2": "e", "<i8": "q", "<i4": "i", "<i2": "h", "|i1": "b",
          "<u8": "Q", "<u4": "I", "<u2": "H", "|u1": "B", "|b1": "?"}
 
@@ -427,6 +428,15 @@ def event_loop() -> Any:
     return loop
 
 
+class Answer(typing.NamedTuple):
+    """The end of a service's call, which is kept until the log has it."""
+
+    seen: int  # the last call before it that may have changed the object
+    failed: int | None  # its attempt if that has failed, because another must run again
+    head: bytes
+    folder: str | None
+
+
 class Host:
     """The state of this process between calls."""
 
@@ -434,8 +444,8 @@ class Host:
         self.home = os.getcwd()
         self.item: list[Any] = []
         self.service: Any = None
-        self.changed, self.answered, self.last_answer = -1, -1, b""
-        self.saved, self.next_save = -1, 0.0
+        self.answers: dict[int, Answer] = {}
+        self.changed, self.saved, self.next_save, self.draft = -1, -1, 0.0, ""
 
     def find(self, call: dict[str, Any]) -> Any:
         module, name = call["python"], call["name"]
@@ -554,42 +564,85 @@ class Host:
             while True:
                 # The agent may only have looked, or may ask again after its restart.
                 with contextlib.suppress(ConnectionError, EOFError, tarfile.ReadError), listener.accept()[0] as link:
-                    link.sendall(struct.pack("<ii", self.changed, self.answered))
-                    with link.makefile("rwb") as stream:
-                        self.take_call(stream)
+                    self.take_call(link)
 
-    def save(self) -> None:
-        """Saves the object if its class can, in at most a twentieth of the time. Its state agrees with the log now."""
+    def save(self, first_open: int) -> None:
+        """Saves the object if its class can, in a twentieth of the time. That counts once the log has its calls."""
         start, save = time.monotonic(), getattr(self.service, "save_checkpoint", None)
-        if "SWARM_REPLAY" not in os.environ or save is None or self.changed == self.saved or start < self.next_save:
-            return
-        draft = tempfile.mkdtemp(prefix=STATE, dir=self.home)
-        save(draft)
-        os.renames(draft, f"{STATE}/{self.changed}")
-        shutil.rmtree(f"{STATE}/{self.saved}", ignore_errors=True)
-        self.saved, self.next_save = self.changed, start + 1 + 20 * (time.monotonic() - start)
+        if "SWARM_REPLAY" in os.environ and save and not self.draft and self.changed != self.saved \
+                and start >= self.next_save:
+            self.draft = tempfile.mkdtemp(prefix=STATE, dir=self.home)
+            try:
+                save(self.draft)
+            except Exception as failure:  # noqa: BLE001 - it must not pass for a lost connection
+                self.report(failure)
+                sys.exit(1)
+            self.saved, self.next_save = self.changed, start + 1 + 20 * (time.monotonic() - start)
+        if self.draft and self.saved < first_open:
+            earlier = os.listdir(STATE) if os.path.isdir(STATE) else []
+            os.renames(self.draft, f"{STATE}/{self.saved}")
+            self.draft = ""
+            for state in earlier:
+                shutil.rmtree(f"{STATE}/{state}")
 
-    def take_call(self, link: Any) -> None:
-        index, is_change, has_files, length = struct.unpack("<i??i", read_exactly(link, 10))
-        variables = dict(pair.split("=", 1) for pair in read_exactly(link, length).decode().split("\0")[1:])
-        folder = os.path.join(self.home, ".swarm-call")
-        if index != self.answered:
-            self.answered = -1
-            inputs = receive(link, folder, has_files)
-            self.save()
-            self.changed = index if is_change else self.changed
-            with entered(folder, {**variables, "SWARM_OUTPUTDIR": folder}), captured(1), captured(2):
-                self.last_answer = self.answer() or b""
-            self.answered = index if self.last_answer else -1
-            for path in filter(os.path.isfile, inputs):
-                os.remove(path)
-        link.read()
-        names = os.listdir(folder)
-        link.write(struct.pack("??", not self.last_answer, bool(names)) + self.last_answer.ljust(3, b"\0"))
-        if names:
-            with tarfile.open(fileobj=link, mode="w|", bufsize=1 << 20, copybufsize=1 << 20) as archive:  # type: ignore
-                for name in names:
-                    archive.add(os.path.join(folder, name), name)
+    def take_call(self, link: socket.socket) -> None:
+        with link.makefile("rb") as request:
+            index, attempt = struct.unpack("<ii", read_exactly(request, 8))
+            answer = self.answers.get(index)
+            answer = answer if answer and answer.failed in (None, attempt) else None
+            link.sendall(struct.pack("<i", answer.seen if answer else self.changed))
+            first_open, is_change, has_files, length = struct.unpack("<i??i", read_exactly(request, 10))
+            variables = dict(pair.split("=", 1) for pair in read_exactly(request, length).decode().split("\0")[1:])
+            if not answer:
+                folder = os.path.join(self.home, ".swarm-call")
+                inputs = receive(request, folder, has_files)
+                self.forget_others(first_open, index)
+                self.save(first_open)
+                answer = self.answers[index] = self.run_method(index, attempt, folder, variables, inputs)
+                self.changed = index if is_change else self.changed
+            while request.read(BUFFER_BYTES):
+                pass
+        link.sendall(answer.head)
+        if answer.folder:
+            send(link, answer.folder)
+
+    def forget_others(self, first_open: int, index: int) -> None:
+        """The log has the earlier results, and the later ones have seen a state without this call."""
+        for other in [one for one in self.answers if not first_open <= one < index]:
+            if folder := self.answers.pop(other).folder:
+                shutil.rmtree(folder, ignore_errors=True)
+
+    def run_method(self, index: int, attempt: int, folder: str, variables: dict[str, str], inputs: list[str]) -> Answer:
+        start = time.process_time()
+        with entered(folder, {**variables, "SWARM_OUTPUTDIR": folder}), captured(1), captured(2):
+            value = self.answer()
+        for path in filter(os.path.isfile, inputs):
+            os.remove(path)
+        kept = shutil.move(folder, f"{folder}-{index}") if os.listdir(folder) else None
+        head = struct.pack("<??qq", not value, bool(kept), int(1e6 * (time.process_time() - start)), peak_bytes())
+        return Answer(self.changed, None if value else attempt, head + (value or b"").ljust(3, b"\0"), kept)
+
+
+def peak_bytes() -> int:
+    with open("/proc/self/status", "rb", buffering=0) as status:
+        return int(status.read(4096).partition(b"VmHWM:")[2].split()[0]) << 10
+
+
+def send(link: socket.socket, folder: str) -> None:
+    """Sends the files and folders as a tar archive. That of tarfile would copy each byte three times."""
+    for path in sorted(pathlib.Path(folder).rglob("*")):
+        entry, facts = tarfile.TarInfo(str(path.relative_to(folder))), path.lstat()
+        entry.mode, entry.mtime = facts.st_mode & 0o777, int(facts.st_mtime)
+        if stat.S_ISDIR(facts.st_mode):
+            entry.type = tarfile.DIRTYPE
+            link.sendall(entry.tobuf(tarfile.GNU_FORMAT))
+        elif stat.S_ISREG(facts.st_mode):
+            entry.size = facts.st_size
+            link.sendall(entry.tobuf(tarfile.GNU_FORMAT))
+            with path.open("rb") as file:
+                sent = link.sendfile(file, count=entry.size) if entry.size else 0
+            link.sendall(bytes(entry.size - sent + -entry.size % tarfile.BLOCKSIZE))
+    link.sendall(bytes(2 * tarfile.BLOCKSIZE))
 
 
 def read_exactly(link: Any, count: int) -> bytes:
@@ -606,9 +659,10 @@ def receive(link: Any, folder: str, has_files: bool) -> list[str]:
         os.makedirs(folder, exist_ok=True)
     if not has_files:
         return []
-    with tarfile.open(fileobj=link, mode="r|", bufsize=1 << 20) as archive:
+    with tarfile.open(fileobj=link, mode="r|", bufsize=BUFFER_BYTES, copybufsize=BUFFER_BYTES) as archive:  # type: ignore
         archive.extraction_filter = lambda member, _: member
         archive.extractall(folder)
+        read_exactly(archive.fileobj, 1)  # An archive that is cut between two files looks complete.
         return [os.path.join(folder, name) for name in archive.getnames()]
 
 
