@@ -6,7 +6,7 @@ namespace Swarm.Model;
 public sealed record Placement(string? Agent = null, string? Tag = null)
 {
     private const string TagPrefix = "tag:";
-    private const string GroupPrefix = "group:";
+    internal const string GroupPrefix = "group:";
 
     /// <summary>No placement constraint.</summary>
     public static Placement Anywhere { get; } = new();

@@ -17,7 +17,9 @@ internal static class ServiceValidator
 
         if (use.Role != ServiceRole.End && activity.Plugin is not (FunctionCalls.Plugin or "python"))
         {
-            yield return ("a service and its calls run on an agent's own host", "remove By");
+            yield return (
+                "a service or a call of one is no batch job",
+                "remove By; for a node of the cluster, add workers and place the service with .On(\"group:NAME\")");
         }
 
         if (activity is not { Hook: null, IsRepeatable: false, IsIntermediate: false }

@@ -22,7 +22,7 @@ public sealed class FunctionPlaceTests(TestPrograms programs, ITestOutputHelper 
         await broken;
         """;
 
-    private const string Image = """
+    internal const string Image = """
         mkdir -p r/bin r/tmp; cp -L /bin/sh r/bin
         cp -L --parents $(ldd /bin/sh "$0/libcoreclr.so" | grep -o '/\(usr/\)\?lib[^ ]* ' | sort -u) r
         tar -C r -cf image.tar .

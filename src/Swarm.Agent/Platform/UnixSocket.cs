@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -41,9 +42,16 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
     /// <exception cref="IOException">No file descriptor is available.</exception>
     internal static (UnixSocket, UnixSocket) Pair()
     {
-        int[] ends = new int[2];
-        return CreatePair(Family, StreamType | Libc.CloseOnExec, 0, ends) == 0
-            ? (new(ends[0]), new(ends[1])) : throw Libc.Failure("socketpair");
+        int[] ends = CreateEnds();
+        return (new(ends[0]), new(ends[1]));
+    }
+
+    /// <summary>The same as sockets of .NET, which can be awaited.</summary>
+    /// <inheritdoc cref="Pair" path="/exception"/>
+    internal static (Socket, Socket) AsyncPair()
+    {
+        int[] ends = CreateEnds();
+        return (new(new SafeSocketHandle(ends[0], true)), new(new SafeSocketHandle(ends[1], true)));
     }
 
     public void Dispose() => _handle.Dispose();
@@ -98,6 +106,13 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
 
     /// <summary>Wakes the threads that wait at either end, or only at the other one.</summary>
     internal void Shut(bool keepsReceiving = false) => _ = Shutdown(_handle, keepsReceiving ? Sending : BothWays);
+
+    private static int[] CreateEnds()
+    {
+        int[] ends = new int[2];
+        return CreatePair(Family, StreamType | Libc.CloseOnExec, 0, ends) == 0
+            ? ends : throw Libc.Failure("socketpair");
+    }
 
     private static bool WasInterrupted(nint result) => result < 0 && Marshal.GetLastPInvokeError() == Libc.Interrupted;
 

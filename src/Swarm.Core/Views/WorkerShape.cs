@@ -54,7 +54,6 @@ public sealed record WorkerShape(string Group, Resources Resources)
 
     private string? BrokenTerm(CampaignOwner? owner, ActivitySpec activity) =>
         !IsProgram(activity) ? "run only programs, functions, task arrays and workflow engines"
-        : activity.Service is not null ? "run no services"
         : activity.Placement.Group is { } named && named != Group ? "are not the group that it names"
         : Owner.Length > 0 && owner is not null && owner.Name != Owner ? "are for another owner"
         : !GetsKeptData && activity.StaysAtSite ? "get no data that stays at the site, unless 'keptData' allows it"

@@ -35,7 +35,10 @@ internal sealed class ServiceDraft
 
         if (role == ServiceRole.Change)
         {
-            (step.Place, step.Instrument) = (Host.Place, Instrument);
+            // A call is the agent's own work, also if the service is on one of its workers.
+            step.Place = Host.Place?.StartsWith(Placement.GroupPrefix, StringComparison.Ordinal) == true
+                ? null : Host.Place;
+            step.Instrument = Instrument;
         }
     }
 

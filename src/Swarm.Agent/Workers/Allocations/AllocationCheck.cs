@@ -28,7 +28,7 @@ internal sealed class AllocationCheck(Allocation one, WorkerGroupOptions group, 
         .FirstOrDefault();
 
     private bool AwaitsAdoption => pool.Sessions.Where(worker => worker.Grant.Id == one.Name)
-        .SelectMany(worker => pool.Runs.On(worker.Name)).Any(run => run.MilliCores == 0);
+        .SelectMany(worker => pool.Runs.On(worker.Name)).Any(run => run.AwaitsAdoption);
 
     private string Said => field ??= ReadLog();
 

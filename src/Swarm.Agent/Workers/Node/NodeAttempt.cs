@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Services;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
@@ -51,7 +52,7 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
             return;
         }
 
-        _workspace = !order.IsResumed ? new Workspace(node.Own ?? node.Agent, LinkCodec.Read(order))
+        _workspace = !order.IsResumed ? WorkspaceOf(order)
             : throw new SwarmException(ErrorCode.JobLost, "it has come back without the attempt's programs");
         Lease = TimeSpan.FromMicroseconds(Math.Min(order.LeaseMicros, LinkCodec.MaxMicros));
         Programs = new NodePrograms(node, _workspace);
@@ -75,6 +76,9 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
         Outputs = new OutputSender(_workspace, Inputs.Known, Programs.AgentRoot);
     }
 
+    /// <summary>The service that another of this worker's attempts is.</summary>
+    internal LocalService ServiceOf(Begin other) => new(WorkspaceOf(other));
+
     /// <summary>If the worker is leaving, lets the agent finish a shared run alone. No call may be open.</summary>
     internal Task SaveExitsAsync(string run) =>
         node is { Own: null, Leaving.IsCancellationRequested: true } && Failure is null && Programs is { } programs
@@ -96,4 +100,6 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
             }
         }
     }
+
+    private Workspace WorkspaceOf(Begin order) => new(node.Own ?? node.Agent, LinkCodec.Read(order));
 }

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Google.Protobuf;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Execution.Services;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
@@ -13,6 +16,7 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
 {
     private readonly ConcurrentDictionary<int, KeyedProgram> _running = [];
     private readonly TaskSet _tasks = new();
+    private Socket? _service;
 
     private NodePrograms Programs => attempt.Programs!;
 
@@ -46,6 +50,7 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
         {
             await ending.CancelAsync();
             await _tasks.WhenAllAsync();
+            _service?.Dispose();
         }
 
         if (_tasks.Failed.IsCompleted)
@@ -93,6 +98,14 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
         {
             case Order.KindOneofCase.Fingerprint:
                 return new Report { Fingerprint = $"{HostFingerprint.DigestOf(LinkCodec.Read(order.Fingerprint))}" };
+            case Order.KindOneofCase.ConnectService:
+                return await ConnectAsync(attempt.ServiceOf(order.ConnectService));
+            case Order.KindOneofCase.KillService:
+                await attempt.ServiceOf(order.KillService).KillAsync(ending.Token);
+                return new Report { ServiceData = ByteString.Empty };
+            case Order.KindOneofCase.ServiceData:
+                await SocketRelay.TryWriteAsync(_service!, order.ServiceData, ending.Token);
+                return null;
             case Order.KindOneofCase.Begin:
                 attempt.Begin(order.Begin);
                 return null;
@@ -120,6 +133,19 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
             default:
                 throw new FormatException("it does not know an order of its agent; upgrade it");
         }
+    }
+
+    private async Task<Report> ConnectAsync(LocalService service)
+    {
+        if (await service.TryConnectAsync(ending.Token) is not { } socket)
+        {
+            return new Report { ServiceData = ByteString.Empty };
+        }
+
+        _service = socket;
+        _tasks.Start(() => SocketRelay.SendAsync(
+            socket, piece => pipe.TrySendAsync(new Report { ServiceData = piece }), ending.Token));
+        return new Report();
     }
 
     private void Enclose(Order order)

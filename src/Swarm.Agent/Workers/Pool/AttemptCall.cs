@@ -12,7 +12,7 @@ namespace Swarm.Agent.Workers.Pool;
 /// The agent's side of one call for an attempt: it matches answers to orders. Nothing from the worker has an effect
 /// once the call has ended.
 /// </summary>
-internal sealed class AttemptCall : IAsyncDisposable
+internal sealed class AttemptCall : IWorkerCall, IAsyncDisposable
 {
     private readonly Workspace _workspace;
     private readonly OutputReceiver _outputs;
@@ -32,7 +32,7 @@ internal sealed class AttemptCall : IAsyncDisposable
         _closed = _closing.Token;
     }
 
-    internal WorkerSession Session { get; }
+    public WorkerSession Session { get; }
 
     /// <summary>The secret by which the worker's call finds this.</summary>
     internal string Ticket { get; } = Guid.NewGuid().ToString("N");
@@ -56,8 +56,7 @@ internal sealed class AttemptCall : IAsyncDisposable
         _closing.CancelAfter(Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Serves the worker's call until either side ends it.</summary>
-    internal async Task ServeAsync(IAsyncStreamReader<Report> reports, IAsyncStreamWriter<Order> orders)
+    public async Task ServeAsync(IAsyncStreamReader<Report> reports, IAsyncStreamWriter<Order> orders)
     {
         await using MessagePipe<Report, Order> pipe = new(reports, orders, _closed);
         if (!_pipe.TrySetResult(pipe))

@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -35,6 +36,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public bool IsShared => run.Shape.IsShared;
 
     public string Place => run.SavedPlace;
+
+    public IServicePlace Service => field ??= new RemoteService(run, order, pool.Options.Workers.Timeout);
 
     public TimeSpan Age => pool.Time.GetUtcNow() - run.Began;
 
@@ -208,7 +211,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public void CountLoss(long? savedAt)
     {
         TimeSpan unsaved = savedAt is { } saved ? pool.Time.GetElapsedTime(saved, _ended) : _held;
-        if (unsaved > TimeSpan.Zero)
+
+        // The work of a service is in its calls, and the log has those.
+        if (unsaved > TimeSpan.Zero && order.Spec.Service is null)
         {
             pool.Meter.CountLost(run.Shape.Group, order.Spec.Resources.MilliCores, unsaved);
         }

@@ -34,7 +34,7 @@ internal sealed class WorkerLinkService(
     // Each process has its own, so that a copy of the root, or a stale cache, does not pass for the root.
     private readonly string _probeContent = Guid.NewGuid().ToString("N");
     private readonly string _probe = Path.Combine(folders.Workers, $"probe-{Guid.NewGuid():N}");
-    private readonly ConcurrentDictionary<string, AttemptCall> _calls = [];
+    private readonly ConcurrentDictionary<string, IWorkerCall> _calls = [];
     private readonly Lock _gate = new();
 
     /// <summary>Registers the routes. The service must be registered as a singleton.</summary>
@@ -86,7 +86,7 @@ internal sealed class WorkerLinkService(
         ReceiveLimit.Extend(context.GetHttpContext(), CallBytes);
         using CancellationTokenSource limit = new(options.Workers.Timeout, time);
         await using MessagePipe<Report, Order> first = new(requestStream, responseStream, limit.Token);
-        if (await first.ReadAsync() is { } report && _calls.TryGetValue(report.Ticket, out AttemptCall? call)
+        if (await first.ReadAsync() is { } report && _calls.TryGetValue(report.Ticket, out IWorkerCall? call)
             && call.Session.Grant.Key == GrantOf(context.GetHttpContext())?.Key)
         {
             limit.CancelAfter(Timeout.InfiniteTimeSpan);

@@ -66,7 +66,7 @@ internal sealed class WorkerPool(
         {
             if (record.Worker is { } worker && WorkerRun.ReadPlace(record.Place) is { } place)
             {
-                WorkerRun run = new(record.Activity, record.Attempt, worker, place);
+                WorkerRun run = new(record.Activity, record.Attempt, worker, place) { AwaitsAdoption = true };
                 found.Add(new AgentInput.WorkerRunFound(run.Activity, run.Attempt, worker, run.Shape));
                 if (record.End is null)
                 {
@@ -83,7 +83,8 @@ internal sealed class WorkerPool(
 
     /// <summary>Ends a run of an earlier process that is not adopted.</summary>
     internal void EndFound(RunRecord record) =>
-        _ = Runs.Find(record.Worker!, record.Activity, record.Attempt) is { MilliCores: 0 } run && Runs.End(run);
+        _ = Runs.Find(record.Worker!, record.Activity, record.Attempt) is { AwaitsAdoption: true } run
+            && Runs.End(run);
 
     /// <returns>Null if the worker has left, or has no run to adopt.</returns>
     internal IWorkerLease? Lease(RunOrder order)

@@ -31,7 +31,10 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
     /// <summary>Its place, as the agent's record of the attempt stores it.</summary>
     internal string SavedPlace => place.ToByteString().ToBase64();
 
-    /// <summary>The cores that it takes; 0 until it is adopted, if an earlier process left it.</summary>
+    /// <summary>Whether an earlier process has left it, and it has not been adopted.</summary>
+    internal bool AwaitsAdoption { get; init; }
+
+    /// <summary>The cores that it takes; 0 while it awaits adoption.</summary>
     internal int MilliCores { get; init; }
 
     /// <summary>The worker's latest connection, which may have ended; null if this process has seen none.</summary>

@@ -35,7 +35,7 @@ internal sealed class WorkerSession(
     internal required Ready Ready { get; init; }
 
     /// <summary>The calls that it has been asked for, by ticket. All workers share the table.</summary>
-    internal required ConcurrentDictionary<string, AttemptCall> Calls { get; init; }
+    internal required ConcurrentDictionary<string, IWorkerCall> Calls { get; init; }
 
     /// <summary>Whether the greeting is over, so that it takes other messages.</summary>
     internal bool IsGreeted { get; set; }
