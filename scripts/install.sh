@@ -114,12 +114,13 @@ fi
 
 # The systems that `./bench.sh activities` compares with. No test needs them.
 if [ "$list" = no ] && [ "$peers" = yes ] && [ ! -e artifacts/peers/complete ] && command -v micromamba >/dev/null; then
-  echo "Installing Ray and Parsl from conda-forge (log: artifacts/peers.log)" >&2
+  echo "Installing Ray, Parsl, Dask and Bluesky from conda-forge (log: artifacts/peers.log)" >&2
   mkdir -p artifacts
   rm -rf artifacts/peers
-  micromamba create -y -p "$PWD/artifacts/peers" -c conda-forge --override-channels ray-core parsl >artifacts/peers.log 2>&1 \
+  micromamba create -y -p "$PWD/artifacts/peers" -c conda-forge --override-channels ray-core parsl distributed numpy \
+    bluesky-base epics-base ophyd pyepics >artifacts/peers.log 2>&1 \
     && touch artifacts/peers/complete \
-    || { tail -n 5 artifacts/peers.log >&2; echo "install.sh: Ray and Parsl were not installed" >&2; }
+    || { tail -n 5 artifacts/peers.log >&2; echo "install.sh: the peers were not installed" >&2; }
 fi
 
 # Jupyter's proxy, through which a browser test opens the dashboard.

@@ -27,6 +27,7 @@ internal static class ActivitiesBenchmark
         await parts.RunAsync("first.idle", () => NewSwarmBenchmark.RunIdleAsync(figures, ct));
         await parts.RunAsync("functions", () => FunctionBenchmark.RunAsync(figures, ct));
         await parts.RunAsync("steering", () => SteeringBenchmark.RunAsync(figures, ct));
+        await parts.RunAsync("services", () => ServiceBenchmark.RunAsync(figures, ct));
         await ManagedBenchmark.RunAsync(parts, figures, ct);
         await PeersBenchmark.RunAsync(parts, figures, ct);
         await parts.RunAsync("startup", () => StartupBenchmark.RunAsync(figures, ct));

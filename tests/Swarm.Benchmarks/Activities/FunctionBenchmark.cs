@@ -92,7 +92,7 @@ internal static class FunctionBenchmark
             round["pass.swarm"] = await TimeAsync("pass", Numbers);
         }
 
-        await using (PythonPeer ray = await PythonPeer.StartAsync("ray", ct))
+        await using (PythonPeer ray = await PythonPeer.StartAsync("ray", "peers.py", ct))
         {
             round["map.ray"] = Mapped / await ray.RunAsync(Workload.Noop, Mapped, ct);
             round["calls.ray"] = Separate / await ray.RunAsync(Workload.Noop, Separate, ct);

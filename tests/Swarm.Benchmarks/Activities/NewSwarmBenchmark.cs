@@ -102,7 +102,7 @@ internal static class NewSwarmBenchmark
 
     private static async Task<List<double>> TimeRayAsync(CancellationToken ct)
     {
-        await using PythonPeer ray = await PythonPeer.StartAsync("ray", ct);
+        await using PythonPeer ray = await PythonPeer.StartAsync("ray", "peers.py", ct);
         List<double> medians = [];
         foreach (Stage stage in s_stages)
         {

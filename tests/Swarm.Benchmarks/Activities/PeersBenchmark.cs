@@ -25,7 +25,7 @@ internal static class PeersBenchmark
             {
                 await parts.RunAsync($"peers.{name}", async () =>
                 {
-                    PythonPeer peer = await PythonPeer.StartAsync(name, ct);
+                    PythonPeer peer = await PythonPeer.StartAsync(name, "peers.py", ct);
                     started.Add(peer);
                     await AddAsync(new(name, (work, count) => peer.RunAsync(work, count, ct)) { IsPeer = true });
                 });

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Swarm.Benchmarks.Activities;
 
 /// <summary>
-/// Ray or Parsl, driven through peers.py. It has namespaces of its own, so it sees only loopback, and all its processes
-/// end with it.
+/// A Python system, driven through a script. It has namespaces of its own, so it sees only loopback, and all its
+/// processes end with it.
 /// </summary>
 internal sealed class PythonPeer : IAsyncDisposable
 {
@@ -15,12 +15,12 @@ internal sealed class PythonPeer : IAsyncDisposable
     private readonly Process _process;
     private volatile string _lastError = "";
 
-    private PythonPeer(string name, string tools)
+    private PythonPeer(string name, string script)
     {
         string[] arguments =
         [
             "--map-root-user", "--net", "--pid", "--mount-proc", "--fork", "--kill-child",
-            Path.Combine(tools, "python"), Path.Combine(AppContext.BaseDirectory, "peers.py"), name, _folder,
+            Path.Combine(Tools, "python"), Path.Combine(AppContext.BaseDirectory, script), name, _folder,
         ];
         _process = Process.Start(new ProcessStartInfo("unshare", arguments)
         {
@@ -28,16 +28,18 @@ internal sealed class PythonPeer : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = _folder,
-            Environment = { ["PATH"] = $"{tools}:{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" },
+            Environment = { ["PATH"] = $"{Tools}:{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" },
         })!;
         _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
         _process.BeginErrorReadLine();
     }
 
-    internal static async Task<PythonPeer> StartAsync(string name, CancellationToken ct)
+    /// <summary>The folder with the Python that has the peers.</summary>
+    internal static string Tools { get; } = Path.Combine(BenchSwarm.Artifacts, "peers", "bin");
+
+    internal static async Task<PythonPeer> StartAsync(string name, string script, CancellationToken ct)
     {
-        string tools = Path.Combine(BenchSwarm.Artifacts, "peers", "bin");
-        PythonPeer peer = Directory.Exists(tools) ? new(name, tools) : throw new InvalidOperationException(
+        PythonPeer peer = Directory.Exists(Tools) ? new(name, script) : throw new InvalidOperationException(
             $"{name} is not installed; with micromamba on PATH, run scripts/install.sh peers");
         try
         {
@@ -52,9 +54,12 @@ internal sealed class PythonPeer : IAsyncDisposable
     }
 
     /// <summary>The seconds from the first submission to the last result.</summary>
-    internal async Task<double> RunAsync(Workload workload, int count, CancellationToken ct)
+    internal Task<double> RunAsync(Workload workload, int count, CancellationToken ct) =>
+        RunAsync(workload.Name, count, ct);
+
+    internal async Task<double> RunAsync(string workload, int count, CancellationToken ct)
     {
-        await _process.StandardInput.WriteLineAsync($"{workload.Name} {count}".AsMemory(), ct);
+        await _process.StandardInput.WriteLineAsync($"{workload} {count}".AsMemory(), ct);
         return await ReadSecondsAsync(ct);
     }
 
@@ -77,6 +82,6 @@ internal sealed class PythonPeer : IAsyncDisposable
         }
 
         await _process.WaitForExitAsync(ct);
-        throw new InvalidOperationException($"peers.py ended: {_lastError}");
+        throw new InvalidOperationException($"the peer has ended: {_lastError}");
     }
 }

@@ -60,7 +60,7 @@ internal static class WorkersBenchmark
     {
         int workers = (int)Math.Min(Many, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2 / (80 << 20));
         Environment.SetEnvironmentVariable("PEER_WORKERS", $"{workers}");
-        await using PythonPeer parsl = await PythonPeer.StartAsync("parsl", ct);
+        await using PythonPeer parsl = await PythonPeer.StartAsync("parsl", "peers.py", ct);
 
         // Until all have started.
         for (int i = 0; i < 30 && await parsl.RunAsync(s_sleep, workers, ct) > 1.5 * Seconds; i++)
