@@ -160,11 +160,12 @@ internal sealed record FailureRule(
 
     internal static readonly FailureRule JobLost = new(
         "job-lost", "its work was lost or canceled",
-        "Read the agent's log; use .Checkpoint(…) if the work is often interrupted", FaultOrigin.Swarm);
+        "Read the agent's log; a long program that is often interrupted needs .Checkpoint(…)", FaultOrigin.Swarm);
 
     internal static readonly FailureRule WorkerLost = new(
         "worker-lost", "its worker was lost or stopped",
-        "Find out what ended the worker or its batch job; use .Checkpoint(…) if that happens often", FaultOrigin.Swarm);
+        "Find out what ended the worker or its batch job; a long program that meets this often needs .Checkpoint(…)",
+        FaultOrigin.Swarm);
 
     internal static readonly FailureRule WorkerOutOfTime = new(
         "worker-lost", "its worker ran out of time",
@@ -224,7 +225,7 @@ internal sealed record FailureRule(
             return this with
             {
                 Problem = "the batch system lost or canceled its job",
-                Advice = "Check the job in the batch system; use .Checkpoint(…) if jobs are preempted",
+                Advice = "Check the job in the batch system; a program that is preempted needs .Checkpoint(…)",
             };
         }
 

@@ -87,6 +87,20 @@ public sealed class BatchCheckpointTests
         Assert.Equal(Digest.Of(Encoding.ASCII.GetBytes($"{state}\n")), Assert.Single(saved!.Files!).Digest);
     }
 
+    [Fact]
+    public async Task A_state_that_is_replaced_faster_than_the_job_looks_is_saved()
+    {
+        string digest = Digest.Of("whole\n"u8).ToString()[^16..];
+        string start = $"""
+            while kill -0 $$; do echo whole > new; mv new state; sleep 0.01; done 2>/dev/null &
+            until find "$root" -name '*{digest}*' | grep -q .; do sleep 0.1; done; exec 3> other
+            """;
+
+        OutputManifest? saved = await EndJobAsync(start, "kill $p $$");
+
+        Assert.Equal(Digest.Of("whole\n"u8), Assert.Single(saved!.Files!).Digest);
+    }
+
     // The neighbour has the same numbers of activity and attempt.
     [Theory]
     [InlineData("trap exit TERM", "exec 3> state; echo half >&3; kill $p $$", false)]

@@ -72,24 +72,31 @@ internal sealed class Checkpointer(
 
     /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
     /// <param name="fetch">Updates the workspace from another host, or returns false; null on this host.</param>
+    /// <param name="report">Gets null for a new checkpoint, or else a new note on whether saving works.</param>
     /// <param name="runTime">How long the program has run; zero while it waits for its start.</param>
     internal async Task SavePeriodicallyAsync(
         CheckpointFiles files,
         Func<CancellationToken, Task<bool>>? fetch,
         Func<TimeSpan> runTime,
-        Action report,
+        Action<string?> report,
         CancellationToken cancellationToken)
     {
-        while (true)
+        for (bool hasFailed = false; ;)
         {
             Task due = Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
             await KeepSpareAsync(files, fetch, runTime, due, cancellationToken);
             await due;
             SavedCheckpoint? before = Latest;
-            await SaveAsync(files, fetch, isLast: false, s_replicationTimeout, cancellationToken);
+            string? problem = await SaveAsync(files, fetch, isLast: false, s_replicationTimeout, cancellationToken);
+            if (problem is not (null or NoFiles) || hasFailed)
+            {
+                hasFailed = problem is not (null or NoFiles);
+                report(hasFailed ? $"no checkpoint could be saved: {problem}" : "");
+            }
+
             if (!ReferenceEquals(before, Latest))
             {
-                report();
+                report(null);
             }
         }
     }
@@ -98,7 +105,7 @@ internal sealed class Checkpointer(
     internal bool SavesAfter(ActivityOutcome outcome) => outcome switch
     {
         ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost } => true,
-        ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost } => true,
+        ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost or ErrorCode.Canceled } => true,
 
         // A Pegasus job asks to be continued by any failure. Another program may have failed while it wrote the files.
         ActivityOutcome.Failed { Code: ErrorCode.ExitCode or ErrorCode.Signal, Facts: var facts } =>
@@ -155,9 +162,9 @@ internal sealed class Checkpointer(
         {
             try
             {
-                if (runTime() > TimeSpan.Zero && files.AreSmall() && (fetch is null || await fetch(cancellationToken)))
+                if (runTime() > TimeSpan.Zero && files.AreSmall())
                 {
-                    _spare = await files.SnapshotAsync(isLast: false, cancellationToken) ?? _spare;
+                    _spare = await files.SnapshotAsync(fetch, cancellationToken) ?? _spare;
                 }
             }
             catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
@@ -184,9 +191,8 @@ internal sealed class Checkpointer(
 
             try
             {
-                if ((fetch is not null && !await fetch(cancellationToken))
-                    || (await files.SnapshotAsync(isLast, cancellationToken) ?? (isLast ? _spare : null))
-                        is not { } saved)
+                if ((isLast ? await files.SnapshotAsync(isLast, cancellationToken) ?? _spare
+                    : await files.SnapshotAsync(fetch, cancellationToken)) is not { } saved)
                 {
                     problem = "the program was writing the files (write under another name, and rename)";
                     continue;

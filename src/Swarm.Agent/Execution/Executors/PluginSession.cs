@@ -187,6 +187,16 @@ internal sealed class PluginSession
         }
     }
 
+    private void ReportCheckpoint(string? note)
+    {
+        if (note is not null)
+        {
+            _progress.Report(new ActivityProgress(note));
+        }
+
+        _progress.Repeat();
+    }
+
     private async ValueTask<PluginOutcome?> RunAndFollowAsync(
         PluginRequest request, CancellationToken cancellationToken)
     {
@@ -200,7 +210,7 @@ internal sealed class PluginSession
             _attempt.CheckpointFilesIn(staged.Workspace, staged.Inputs.Watch),
             request.FetchCheckpoint,
             () => _progress.IsWaiting ? TimeSpan.Zero : _attempt.Services.Time.GetElapsedTime(_progress.Since),
-            _progress.Repeat,
+            ReportCheckpoint,
             running.Token);
         Task? hashing = null;
         try

@@ -24,6 +24,8 @@ internal sealed class CheckpointFiles(
 
     private Dictionary<string, (FileStat Facts, OutputFile File)> _stored = [];
 
+    private string RealRoot => FileCalls.RealPath(workspace.Root) ?? workspace.Root;
+
     /// <summary>Writes the files of a checkpoint into the workspace, in place of inputs of the same name.</summary>
     /// <exception cref="SwarmException">No agent holds them, a transfer failed, or the disk is full.</exception>
     internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
@@ -63,19 +65,56 @@ internal sealed class CheckpointFiles(
     /// <returns>The files; null if the program had not finished one, or changed them meanwhile.</returns>
     internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool isLast, CancellationToken cancellationToken)
     {
-        using ContentPins.Scope use = store.BeginPinScope();
+        // A writer that opens a file after the first check changes its status, which the second listing shows.
         SortedDictionary<string, FoundFile> found = Find();
+        return AreUnfinished(found, isLast) ? null
+            : await StoreAsync(found, isLast, () => Find().SequenceEqual(found), cancellationToken);
+    }
 
-        // A writer that opens a file after this check changes its status, which the second listing shows.
-        string root = FileCalls.RealPath(workspace.Root) ?? workspace.Root;
-        Dictionary<string, long> written = found.Values.Where(file => !file.Stat.IsFolder).DistinctBy(file => file.Path)
-            .ToDictionary(file => Path.GetRelativePath(root, file.Path), file => file.Stat.WrittenNanos);
-        if (UnfinishedWrites.FindIn(workspace.Root).Any(written.ContainsKey) || (isLast
-            ? RemoteWriters.WereKilled(workspace.Root, written) : RemoteWriters.MayBeWriting(workspace.Root, written)))
+    /// <summary>The same while the program runs, maybe on another host.</summary>
+    /// <param name="fetch">Updates the workspace from that host, or returns false; null on this host.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(
+        Func<CancellationToken, Task<bool>>? fetch, CancellationToken cancellationToken)
+    {
+        if (fetch is not null && !await fetch(cancellationToken))
         {
             return null;
         }
 
+        if (await SnapshotAsync(isLast: false, cancellationToken) is { } files)
+        {
+            return files;
+        }
+
+        // A program that replaces its files all the time has no version that outlasts a look for its writers.
+        SortedDictionary<string, FoundFile> found = Find();
+        using LinkedVersions linked = new(RealRoot, found);
+        return Find().Select(VersionOf).SequenceEqual(found.Select(VersionOf))
+            && (fetch is null || await fetch(cancellationToken)) && !AreUnfinished(found, isLast: false)
+            && linked.AreUnchanged
+                ? await StoreAsync(linked.Files, readsAll: true, () => linked.AreUnchanged, cancellationToken) : null;
+
+        static object VersionOf(KeyValuePair<string, FoundFile> one) =>
+            (one.Key, LinkedVersions.VersionOf(one.Value.Stat));
+    }
+
+    private bool AreUnfinished(SortedDictionary<string, FoundFile> found, bool isLast)
+    {
+        string root = RealRoot;
+        Dictionary<string, long> written = found.Values.Where(file => !file.Stat.IsFolder).DistinctBy(file => file.Path)
+            .ToDictionary(file => Path.GetRelativePath(root, file.Path), file => file.Stat.WrittenNanos);
+        return UnfinishedWrites.FindIn(workspace.Root).Any(written.ContainsKey) || (isLast
+            ? RemoteWriters.WereKilled(workspace.Root, written) : RemoteWriters.MayBeWriting(workspace.Root, written));
+    }
+
+    private async Task<IReadOnlyList<OutputFile>?> StoreAsync(
+        SortedDictionary<string, FoundFile> found,
+        bool readsAll,
+        Func<bool> areUnchanged,
+        CancellationToken cancellationToken)
+    {
+        using ContentPins.Scope use = store.BeginPinScope();
         Dictionary<string, (FileStat Facts, OutputFile File)> stored = [];
         foreach ((string path, FoundFile file) in found)
         {
@@ -85,7 +124,7 @@ internal sealed class CheckpointFiles(
                 continue;
             }
 
-            OutputFile? known = !isLast && _stored.TryGetValue(path, out (FileStat Facts, OutputFile File) old)
+            OutputFile? known = !readsAll && _stored.TryGetValue(path, out (FileStat Facts, OutputFile File) old)
                 && old.Facts == file.Stat ? old.File : null;
             if (known is not null)
             {
@@ -97,7 +136,7 @@ internal sealed class CheckpointFiles(
         }
 
         _stored = stored;
-        if (!Find().SequenceEqual(found))
+        if (!areUnchanged())
         {
             return null;
         }
