@@ -63,6 +63,11 @@ public sealed partial class CoreQueries
     /// <summary>The work that makes no progress.</summary>
     public StallQueries Stalls => new(_state, this);
 
+    /// <summary>The canceled campaigns whose clean-up has not ended.</summary>
+    public IReadOnlyList<CampaignId> Stopping =>
+        [.. _state.Ledger.Campaigns.Where(one => !one.IsFinal && one.Program?.Stop is not null)
+            .Select(one => one.Graph.Id)];
+
     /// <summary>The services.</summary>
     public ServiceQueries Services => new(_state.Ledger);
 

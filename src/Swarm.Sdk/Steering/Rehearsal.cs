@@ -63,8 +63,10 @@ internal sealed class Rehearsal
                 ? throw Refuse($"Campaign {id} was submitted whole, so it has no program to continue. Use --resume.")
             : !recorded.KeepsSeen ? throw Refuse("--continue needs agents of Swarm 0.6. Upgrade them, or use --resume.")
             : !latest.State.IsFinal() && (latest.Program == ProgramState.Running || latest.Running > 0)
-                ? throw Refuse($"Campaign {latest.Id} is still at work. Wait for its running steps, or stop it safely "
-                    + $"with 'swarm campaign cancel {latest.Id}'; then repeat this command.")
+                ? throw Refuse($"Campaign {latest.Id} is still at work. "
+                    + (latest.Running > 0 ? "Wait for its running steps" : "If its program has died, wait a minute")
+                    + $", or stop it safely with 'swarm campaign cancel {latest.Id}"
+                    + $"{(campaign.Launch.IsLocal ? " --local" : "")}'; then repeat this command.")
             : new(id, latest.Id, recorded);
     }
 

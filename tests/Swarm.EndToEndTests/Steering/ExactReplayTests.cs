@@ -270,6 +270,7 @@ public sealed class ExactReplayTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             await channel.Writer.WriteAsync(Random.Shared.NextInt64()); // refused
             await c.Step("all").Run("echo", order, seeded, bytes[0], drawn, await channel.Reader.ReadAsync());
             await c.Step("hash").Run("echo", new Random("liver".GetHashCode()).Next()); // refused
+            await c.Step("name").Run("touch", Path.GetRandomFileName()); // refused
             bool isLate = false;
             using var timer = new Timer(_ => isLate = true, null, 9000, 0); // refused
             if (!isLate) await c.Step("early").Run("true");

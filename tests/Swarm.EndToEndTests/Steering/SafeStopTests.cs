@@ -7,7 +7,8 @@ namespace Swarm.EndToEndTests.Steering;
 
 /// <summary>A program that is stopped leaves its instrument safe.</summary>
 [Trait("Tier", "Full")]
-public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
+public sealed class SafeStopTests(SoloSwarm solo, TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<SoloSwarm>, IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
@@ -22,6 +23,19 @@ public sealed class SafeStopTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         Assert.Equal(ExitCode.Canceled, (await FinishAsync(swarm.Home, ["campaign", "watch", "detached"])).ExitCode);
         Assert.Equal(["open", "begin", "end", "close", "hook"], swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Stopping_an_agent_says_that_a_clean_up_has_to_wait()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        (await RunAsync(swarm.Home, Shift(swarm, "gate"), "--detach", "--id", "shift")).AssertSuccess();
+        await Until.HoldsAsync(() => swarm.Executions().Contains("begin"), Limit, "the measurement has begun");
+        (await FinishAsync(swarm.Home, ["campaign", "cancel", "shift"])).AssertSuccess();
+
+        CommandResult stopped = await FinishAsync(swarm.Home, ["agent", "stop", "a", "--grace", "1"]);
+
+        Assert.Contains("the clean-up of shift has not ended", stopped.Error);
     }
 
     [RequiresTool("nats-server")]

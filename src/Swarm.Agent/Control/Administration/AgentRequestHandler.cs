@@ -141,8 +141,14 @@ internal sealed class AgentRequestHandler(
                 + $"an agent's work running{jobs}\n{warning}".TrimEnd();
         }
 
+        foreach (CampaignId id in await reader.QueryAsync((core, _) => core.Queries.Stopping, cancellationToken))
+        {
+            warning = $"the clean-up of {id} has not ended, and this agent starts none of its steps until it is back\n"
+                + warning;
+        }
+
         state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
-        return new V1.StopReply { ProcessId = Environment.ProcessId, Warning = warning };
+        return new V1.StopReply { ProcessId = Environment.ProcessId, Warning = warning.TrimEnd() };
     }
 
     internal async Task<V1.RestartReply> RestartAsync(CancellationToken cancellationToken)

@@ -41,8 +41,9 @@ internal sealed record Hazard(string What, string Remedy)
             s_clock,
         var (type, name) when type == typeof(Random) && name is "get_Shared" or ".ctor"
             && call.GetParameters() is [] => s_chance,
-        var (type, name) when type?.Name == "RandomNumberGenerator" || (type == typeof(Guid) && name == "NewGuid") =>
-            s_chance,
+        ({ Name: "RandomNumberGenerator" }, _) => s_chance,
+        (_, "NewGuid" or "CreateVersion7" or "GetRandomFileName" or "GetTempFileName" or "CreateTempSubdirectory")
+            when call.Module == typeof(Guid).Module => s_chance,
         var (type, name) when (name is nameof(GetHashCode) && (type == typeof(object) || type == typeof(string)))
             || type == typeof(HashCode) => s_hash,
         var (type, name) when (type == typeof(Timer) && name is ".ctor") || name is "add_Elapsed" => s_timer,
