@@ -92,7 +92,8 @@ public sealed class ServicePlaceTests(TestPrograms programs, ITestOutputHelper o
         CommandResult run = await RunAsync(_swarm.Home, """
             foreach (string name in new[] { "BEAM", "CUDA_VISIBLE_DEVICES" })
             {
-                await using var model = c.Service("model", name).Create(() => new object()).Conda("beam").Needs(gpus: 1);
+                await using var model = c.Service("model", name).Create(() => new object())
+                    .Conda("beam").Needs(gpus: 1);
                 var value = c.Step("read", name).Call(model, (_, one) => Environment.GetEnvironmentVariable(one), name);
                 Console.WriteLine($"= {await value}");
             }

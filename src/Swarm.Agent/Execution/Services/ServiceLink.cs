@@ -4,7 +4,6 @@ using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Services;

@@ -20,7 +20,7 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
         AttemptScope call, Func<ServiceQueries, T> query, CancellationToken cancellationToken) =>
         (T)(await call.Services.QueryServices!(core => query(core), cancellationToken))!;
 
-    /// <summary>Waits until it is free for a call. It listens once its object is made, which may take minutes.</summary>
+    /// <summary>Waits until it is free for a call. Making its object may take minutes.</summary>
     /// <returns>Null if it has ended.</returns>
     internal async Task<ServiceLink?> OpenAsync(RunOrder order, CancellationToken cancellationToken)
     {

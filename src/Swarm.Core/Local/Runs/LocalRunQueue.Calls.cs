@@ -10,6 +10,9 @@ internal sealed partial class LocalRunQueue
     private readonly Dictionary<ActivityId, SortedSet<int>> _turns = [];
     private readonly HashSet<Run> _waitingCalls = [];
 
+    // They last until the log has answered the results so far with more calls.
+    private bool HasCallBacklog => _waitingCalls.Count > ServiceTable.Window / 4;
+
     private static ActivityId? ServiceOf(CampaignGraph graph, int index) =>
         graph.Activities[index].Service is { IsCall: true } && ServiceTable.HostOf(graph, index) is >= 0 and var host
             ? new ActivityId(graph.Id, host) : null;

@@ -449,7 +449,8 @@ internal sealed partial class LocalRunQueue(
             _withheld = _withheld.Plus(run.Order.Spec.Resources);
         }
 
-        if (result.Outcome is ActivityOutcome.Succeeded { Figures.IsReused: false } succeeded)
+        if (result.Outcome is ActivityOutcome.Succeeded { Figures.IsReused: false } succeeded
+            && run.Order.Spec.Service is null)
         {
             _meanMicros += (succeeded.Figures.RunMicros - _meanMicros) / 8;
         }
@@ -536,7 +537,7 @@ internal sealed partial class LocalRunQueue(
             && children.SequenceEqual(last.Graph.Children(last.Activity.Index)));
 
     private bool MayLinger(Instant now) =>
-        now < _lingersUntil && AreRunsBrief && _queue.Count > 0 && _unconfirmed.Count == 0
+        now < _lingersUntil && ((AreRunsBrief && _queue.Count > 0) || HasCallBacklog) && _unconfirmed.Count == 0
         && _results.TrueForAll(result => result.Outcome is ActivityOutcome.Succeeded);
 
     private void Release(Run run, ErrorCode code, string reason) =>

@@ -55,7 +55,8 @@ internal sealed class LongRuns
     }
 
     /// <summary>Whether an activity continues where it was cut short. A map keeps its finished elements.</summary>
-    internal static bool KeepsProgress(ActivitySpec spec) => spec is { CanContinueElsewhere: true } or { Plugin: "map" };
+    internal static bool KeepsProgress(ActivitySpec spec) =>
+        spec is { CanContinueElsewhere: true } or { Plugin: "map" };
 
     internal static string RemedyAt(WorkerNode node) =>
         $"give it a checkpoint, or more time with 'swarm worker set {node.Shape.Group} --walltime TIME'";

@@ -9,7 +9,7 @@ namespace Swarm.Core.State.Ledger;
 internal sealed class ServiceTable(CampaignLedger ledger)
 {
     /// <summary>How many calls of one service can be assigned at once.</summary>
-    internal const int Window = 32;
+    internal const int Window = 64;
 
     private readonly SortedDictionary<ActivityId, ServiceCalls> _all = [];
 
@@ -65,7 +65,7 @@ internal sealed class ServiceTable(CampaignLedger ledger)
         && calls.Sent.Contains(call)
             ? calls.Sent.First(one => one == call || !campaign.Activities[one].State.IsFinal()) : call;
 
-    /// <summary>Whether a call is assigned behind an unfinished one. The end of its attempt then means nothing.</summary>
+    /// <summary>Whether a call is assigned behind an unfinished one. Its attempt then has no result.</summary>
     internal bool IsBehind(CampaignRecord campaign, int index) => FirstOpen(campaign, index) < index;
 
     /// <summary>Passes on the turns that the changes of an entry have ended.</summary>

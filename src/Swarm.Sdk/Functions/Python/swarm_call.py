@@ -389,17 +389,25 @@ def loosen(value: Any) -> Any:
     return value.tolist() if hasattr(value, "tolist") else fail(f"{describe(value)} is no JSON")
 
 
+def signature(function: Any) -> tuple[list[str], dict[str, Any]]:
+    """The names of the positional parameters, and the annotations of all."""
+    try:
+        parameters = inspect.signature(function).parameters.values()
+    except ValueError:  # Some functions of C have none.
+        return [], {}
+    names = [one.name for one in parameters if one.kind <= one.POSITIONAL_OR_KEYWORD]
+    return names, hints_of(function.__init__ if inspect.isclass(function) else function)
+
+
+known_signature = functools.lru_cache(signature)
+
+
 class Function:
     """A function with the annotations of its parameters."""
 
     def __init__(self, function: Any) -> None:
-        self.function, self.names, self.hints = function, [], {}
-        try:
-            parameters = inspect.signature(function).parameters.values()
-        except ValueError:  # Some functions of C have none.
-            return
-        self.names = [one.name for one in parameters if one.kind <= one.POSITIONAL_OR_KEYWORD]
-        self.hints = hints_of(function.__init__ if inspect.isclass(function) else function)
+        self.function = function
+        self.names, self.hints = (known_signature if inspect.isroutine(function) else signature)(function)
 
     def argument(self, key: int | str, read: typing.Callable[[], Any]) -> Any:
         name = key if isinstance(key, str) else self.names[key] if key < len(self.names) else str(key + 1)
@@ -614,7 +622,8 @@ class Host:
 
     def run_method(self, index: int, attempt: int, folder: str, variables: dict[str, str], inputs: list[str]) -> Answer:
         start = time.process_time()
-        with entered(folder, {**variables, "SWARM_OUTPUTDIR": folder}), captured(1), captured(2):
+        variables["SWARM_OUTPUTDIR"] = folder
+        with entered(folder, variables), captured(1, self.home, folder), captured(2, self.home, folder):
             value = self.answer()
         for path in filter(os.path.isfile, inputs):
             os.remove(path)
@@ -659,7 +668,8 @@ def receive(link: Any, folder: str, has_files: bool) -> list[str]:
         os.makedirs(folder, exist_ok=True)
     if not has_files:
         return []
-    with tarfile.open(fileobj=link, mode="r|", bufsize=BUFFER_BYTES, copybufsize=BUFFER_BYTES) as archive:  # type: ignore
+    sizes: Any = {"bufsize": BUFFER_BYTES, "copybufsize": BUFFER_BYTES}
+    with tarfile.open(fileobj=link, mode="r|", **sizes) as archive:
         archive.extraction_filter = lambda member, _: member
         archive.extractall(folder)
         read_exactly(archive.fileobj, 1)  # An archive that is cut between two files looks complete.
@@ -679,15 +689,15 @@ def entered(folder: str, variables: dict[str, str]) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def captured(stream: int) -> Iterator[None]:
-    """Lets a file take what a call prints, also while its agent restarts."""
-    path, saved = os.path.abspath(f".swarm-printed-{stream}"), os.dup(stream)
-    file = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
+def captured(stream: int, home: str, folder: str) -> Iterator[None]:
+    """Lets a file take what a call prints, also while its agent restarts. An empty one serves the next call too."""
+    name, saved = f".swarm-printed-{stream}", os.dup(stream)
+    file = os.open(f"{home}/{name}", os.O_WRONLY | os.O_CREAT, 0o600)
     os.dup2(file, stream)
     yield
     os.dup2(saved, stream)
-    if os.fstat(file).st_size == 0:
-        pathlib.Path(path).unlink(missing_ok=True)
+    if os.fstat(file).st_size:
+        os.renames(f"{home}/{name}", f"{folder}/{name}")
     os.close(saved)
     os.close(file)
 
