@@ -24,13 +24,14 @@ public sealed class InstrumentCommand
         ["crashes"] = one => one.Crashes(),
         ["placed-loop"] = one => one.LoopBesideSweep(Placement.Parse($"agent-{Scope}"), pauseSeconds: 30),
         ["loop"] = one => one.LoopBesideSweep(Placement.Anywhere, pauseSeconds: 0),
+        ["worker-loop"] = one => one.LoopOnWorker(),
     };
 
     private readonly Simulator _simulator;
 
     private InstrumentCommand()
     {
-        Capabilities offer = new(["noop"], [], [], new Resources(2000), 1000);
+        Capabilities offer = new(["noop", "shell"], [], [], new Resources(2000), 1000);
         Capabilities scope = offer with { Tags = [new InstrumentUse("tem").Tag, new InstrumentUse("stage").Tag] };
         _simulator = new(1, new SimOptions
         {
@@ -183,16 +184,29 @@ public sealed class InstrumentCommand
         Array.ForEach(all, one => one.Require(Queries.HeaderOf(one.Id)!.State == Completed, $"{one.Id} has not ended"));
     }
 
-    private void LoopBesideSweep(Placement place, int pauseSeconds)
+    private void LoopOnWorker()
     {
-        SimProgram loop = Open("loop", Step("first") with { Placement = place });
-        ActivitySpec[] steps = [.. Enumerable.Range(0, 40).Select(i => Step($"n{i}", seconds: 600))];
+        WorkerShape shape = new("cpu", new Resources(8000));
+        SimProcess agent = World.Agents[Scope].Process!;
+        agent.Post(new AgentInput.WorkersConfigured(new WorkerOffer([shape], new Resources(0), IsExclusive: true)));
+        agent.Post(new AgentInput.WorkerJoined("node-1", shape, 0));
+        _simulator.Rest(3_000_000);
+        Placement group = Placement.ParseForActivity("group:cpu");
+        LoopBesideSweep(
+            group, pauseSeconds: 0, step => step with { Plugin = "shell", Arguments = ["true"], Placement = group });
+    }
+
+    private void LoopBesideSweep(Placement place, int pauseSeconds, Func<ActivitySpec, ActivitySpec>? change = null)
+    {
+        change ??= step => step;
+        SimProgram loop = Open("loop", change(Step("first")) with { Placement = place });
+        ActivitySpec[] steps = [.. Enumerable.Range(0, 40).Select(i => change(Step($"n{i}", seconds: 600)))];
         CampaignGraph sweep = CampaignGraph.Create(CampaignId.Parse("sweep"), "sweep", steps, []);
         World.EventLog.Append(World.Agents[0], new LogEntry.CampaignSubmitted(sweep, Digest.Of([2])), _ => { });
         for (int round = 0; round < 5; round++)
         {
             _simulator.Rest((2 + pauseSeconds) * 1_000_000L);
-            loop.Add(Step($"round{round}") with { Placement = place });
+            loop.Add(change(Step($"round{round}")) with { Placement = place });
             loop.Expect(($"round{round}", Completed));
         }
 

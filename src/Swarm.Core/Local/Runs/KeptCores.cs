@@ -17,15 +17,16 @@ internal sealed class KeptCores(ReplicatedState state)
     private const int MaxScanned = 512;
 
     // The last run of each open campaign, until the campaign gets its next one here.
-    private readonly SortedDictionary<CampaignId, (int Index, Instant At)> _ended = [];
+    private readonly SortedDictionary<CampaignId, (int Index, Instant At, string? Worker)> _ended = [];
 
-    internal void OnEnded(RunOrder order, Instant now)
+    /// <param name="worker">Where it has run; null for the agent's own cores.</param>
+    internal void OnEnded(RunOrder order, string? worker, Instant now)
     {
         if (state.Views.Protocol >= ProtocolVersion.Instruments
             && order is { Reuse: null, Spec: { Steers: null, Service: null } }
             && state.Ledger.Find(order.Activity.Campaign) is { IsOpen: true })
         {
-            _ended[order.Activity.Campaign] = (order.Activity.Index, now);
+            _ended[order.Activity.Campaign] = (order.Activity.Index, now, worker);
         }
 
         foreach (CampaignId id in _ended.Count > MaxScanned ? _ended.Keys.Where(IsClosed).ToArray() : [])
@@ -51,7 +52,7 @@ internal sealed class KeptCores(ReplicatedState state)
         }
 
         (Plan plan, bool? isNeeded) = (default, null);
-        foreach ((CampaignId id, (int index, Instant at)) in _ended.ToArray())
+        foreach ((CampaignId id, (int index, Instant at, string? worker)) in _ended.ToArray())
         {
             if (IsClosed(id) || now.Since(at) > PlacedMicros)
             {
@@ -62,15 +63,18 @@ internal sealed class KeptCores(ReplicatedState state)
             // Loops may keep all cores only from work that has somewhere else to go.
             CampaignRecord campaign = state.Ledger.Find(id)!;
             int needs = campaign.Spec(index).Resources.MilliCores;
+            (int taken, int all) = worker is null ? (plan.Idle + plan.Owed, own.Capabilities.Resources.MilliCores)
+                : (plan.IdleOnWorkers, own.Capabilities.Workers?.Total.MilliCores ?? 0);
             bool isKept = !state.Ledger.IsProgramAway(campaign)
                 && ((campaign.Spec(index).Placement != Placement.Anywhere && !IsNeeded())
                     || (now.Since(at) <= BetweenStepsMicros && IsBetweenSteps(campaign, index)
-                        && 2 * (plan.Idle + plan.Owed + needs) <= own.Capabilities.Resources.MilliCores));
+                        && 2 * (taken + needs) <= all));
             if (isKept && !HasReadyStepFor(own, campaign))
             {
-                plan = plan with { Idle = plan.Idle + needs };
+                plan = worker is null ? plan with { Idle = plan.Idle + needs }
+                    : plan with { OnWorkers = [.. plan.OnWorkers ?? [], (worker, needs)] };
             }
-            else if (isKept && !IsNeeded())
+            else if (isKept && worker is null && !IsNeeded())
             {
                 plan = plan with { Owed = plan.Owed + needs, Loops = [.. plan.Loops ?? [], id] };
             }
@@ -106,5 +110,10 @@ internal sealed class KeptCores(ReplicatedState state)
     /// <param name="Idle">The millicores for the loops that have no ready step for this agent.</param>
     /// <param name="Owed">Those for the others.</param>
     /// <param name="Loops">Those others; null for none.</param>
-    internal readonly record struct Plan(int Idle, int Owed, CampaignId[]? Loops);
+    /// <param name="OnWorkers">What is idle on workers instead; null for nothing.</param>
+    internal readonly record struct Plan(
+        int Idle, int Owed, CampaignId[]? Loops, (string Worker, int MilliCores)[]? OnWorkers)
+    {
+        internal int IdleOnWorkers => OnWorkers?.Sum(one => one.MilliCores) ?? 0;
+    }
 }

@@ -17,6 +17,19 @@ internal sealed partial class LocalRunQueue
         graph.Activities[index].Service is { IsCall: true } && ServiceTable.HostOf(graph, index) is >= 0 and var host
             ? new ActivityId(graph.Id, host) : null;
 
+    /// <summary>Whether the services that can move are about to. They finish their call, and begin no other.</summary>
+    internal bool AreServicesLeaving { get; set; }
+
+    /// <summary>Whether an activity is a service that is running a call.</summary>
+    internal bool IsInCall(ActivityId service) => _turns.TryGetValue(service, out SortedSet<int>? calls)
+        && _runs.GetValueOrDefault(service with { Index = calls.Min }) is { State: not ActivityState.Assigned };
+
+    // The service of a call that must not begin here; null for any other run.
+    private ActivityRecord? FindLeavingService(Run run) => AreServicesLeaving
+        && ServiceOf(run.Order.Graph, run.Order.Activity.Index) is { } service
+        && run.Order.Graph.Activities[service.Index].CanContinueElsewhere
+            ? state.Ledger.Find(service.Campaign)!.Activities[service.Index] : null;
+
     // Returns whether the run has to wait.
     private bool JoinTurns(Run run)
     {

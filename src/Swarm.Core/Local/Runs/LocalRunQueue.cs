@@ -120,10 +120,11 @@ internal sealed partial class LocalRunQueue(
     }
 
     /// <summary>Starts a trial placement on this agent and its workers, after the queued runs.</summary>
-    internal TrialPlacement BeginTrial(bool isForLongWork, Instant now)
+    internal TrialPlacement BeginTrial(bool isForLongWork, KeptCores.Plan kept, Instant now)
     {
-        Resources ahead = new(isForLongWork ? 0 : (int)PrefetchMilliCores);
+        Resources ahead = new((isForLongWork ? 0 : (int)PrefetchMilliCores) - kept.Idle);
         TrialPlacement trial = workers.BeginTrial(settings.Capabilities.Resources.Plus(ahead).Minus(_used), now);
+        Array.ForEach(kept.OnWorkers ?? [], one => trial.Withhold(one.Worker, new Resources(one.MilliCores)));
         foreach (Run run in _queue.Where(run => run.Order.Reuse is null))
         {
             trial.TryPlace(DemandOf(run));
@@ -275,6 +276,21 @@ internal sealed partial class LocalRunQueue(
         for (int i = 0; i < _queue.Count;)
         {
             Run run = _queue[i];
+            if (FindLeavingService(run) is { } service)
+            {
+                // Until the service has left, the log would only send the call here again.
+                if (service.State.IsOpen() && service.Holder == self)
+                {
+                    i++;
+                }
+                else
+                {
+                    Release(run, ErrorCode.Draining, "its service moves");
+                }
+
+                continue;
+            }
+
             Resources needs = run.Order.Spec.Resources;
             Resources free = settings.Capabilities.Resources.Minus(_used);
             bool suitsAgent = run.Order.Reuse is not null || workers.SuitsAgent(run.Order.Activity, run.Order.Spec);
@@ -437,12 +453,16 @@ internal sealed partial class LocalRunQueue(
             workers.OnEnded(worker, result, now);
         }
 
+        if (!run.IsClusterJob)
+        {
+            Kept.OnEnded(run.Order, run.Worker?.Name, now);
+        }
+
         if (run.Worker is not null || run.IsClusterJob)
         {
             return;
         }
 
-        Kept.OnEnded(run.Order, now);
         if (run.Order.Spec.Limits.Count > 0 || MayMakeWorkReady(run.Order))
         {
             _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;

@@ -102,10 +102,11 @@ internal sealed class BidBuilder(
         (bool isLong, int brief) = runs.DependsOnLength ? NextWork(self.Agent) : default;
         int budget = runs.BudgetMilliCores(isLong, briefShare: brief / (2 * state.View.Members.Count));
         KeptCores.Plan kept = runs.Kept.PlanFor(self.Agent, now);
-        kept = kept != default && NextWork(self.Agent).IsLong ? kept : default;
+        kept = kept != default && NextWork(self.Agent).IsLong ? kept : new(0, 0, null, kept.OnWorkers);
         budget -= kept.Idle;
         _onlyFor = budget <= kept.Owed && !HasWorkers ? kept.Loops : null;
-        budget = HasWorkers ? Math.Max(0, budget) + runs.Workers.FreeMilliCores : budget;
+        budget = HasWorkers ? Math.Max(0, budget) + Math.Max(0, runs.Workers.FreeMilliCores - kept.IdleOnWorkers)
+            : budget;
         _freeSince = budget > 0 ? _freeSince ?? now : null;
         _idleSince = _freeSince is null ? null : _idleSince ?? now;
         long idleMicros = _freeSince is { } since ? now.Since(since) : 0;
@@ -125,7 +126,7 @@ internal sealed class BidBuilder(
                 int? share = acceptsWork ? split.ShareOf(bucket) : null;
                 BidContext context = new(seen, idleMicros, brokerMicros, now)
                 {
-                    Trial = HasWorkers ? runs.BeginTrial(isLong, now) : null,
+                    Trial = HasWorkers ? runs.BeginTrial(isLong, kept, now) : null,
                 };
                 yield return Build(bucket, self, share, context);
             }

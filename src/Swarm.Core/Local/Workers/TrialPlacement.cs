@@ -24,6 +24,15 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
     internal bool IsHopeless(WorkerDemand demand) =>
         (_open.Count == 0 && !demand.SuitsAgent) || _hopeless.Contains(demand.Key);
 
+    /// <summary>Leaves a part of a worker out of the trial.</summary>
+    internal void Withhold(string worker, Resources part)
+    {
+        if (_open.FindIndex(one => one.Node.Name == worker) is >= 0 and int place)
+        {
+            Take(place, part);
+        }
+    }
+
     /// <summary>Places an activity. One that has to wait reserves a node, or smaller ones would starve it.</summary>
     internal bool TryPlace(WorkerDemand demand)
     {
@@ -44,7 +53,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
 
             if (Fits(demand.NeedsOn(node.Shape), free))
             {
-                Take(i, demand);
+                Take(i, demand.NeedsOn(node.Shape));
                 return true;
             }
 
@@ -64,7 +73,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
         if (place >= 0)
         {
             _reserved.Add(_open[place].Node);
-            Take(place, demand);
+            Take(place, demand.NeedsOn(_open[place].Node.Shape));
         }
         else if (demand.SuitsAgent && !_isAgentReserved)
         {
@@ -76,10 +85,10 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
         }
     }
 
-    private void Take(int place, WorkerDemand demand)
+    private void Take(int place, Resources needs)
     {
         (WorkerNode node, Resources free) = _open[place];
-        _open[place] = (node, free.Minus(demand.NeedsOn(node.Shape)));
+        _open[place] = (node, free.Minus(needs));
         if (_open[place].Free.MilliCores <= 0)
         {
             _open.RemoveAt(place);
