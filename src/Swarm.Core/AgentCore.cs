@@ -353,6 +353,7 @@ public sealed class AgentCore
 
         _overlay.Work(_now, outbox);
         _workers.Offer(_membership.Key, _now, outbox);
+        _runs.AreServicesLeaving = IsDraining && !_membership.IsRestarting;
         _runs.StartWhatFits(_membership.Key, _now, outbox);
         _runs.GiveBackIfStalled(_agent, _now);
         _runs.PrefetchInputs(_membership.Key, _now, outbox);

@@ -29,10 +29,9 @@ public sealed class ServiceQueries
                 _ledger.Services.FirstOpen(campaign, call.Activity.Index))
             : null;
 
-    /// <summary>Whether an agent still holds an attempt.</summary>
-    public bool IsOpen(RunOrder order, AgentId agent) => _ledger.Find(order.Activity.Campaign) is { } campaign
-        && campaign.Activities[order.Activity.Index].Holder.Agent == agent
-        && _ledger.OpenRunOf(campaign, order.Activity.Index) == order.Attempt;
+    /// <summary>Whether an agent still holds an attempt, or may get it back because no other has taken over.</summary>
+    public bool MayGoOn(RunOrder order, AgentId agent) =>
+        IsOpen(order, agent) || _ledger.LapsedRunOf(order.Activity) == order.Attempt;
 
     /// <summary>
     /// The calls that have changed a service before a call that has its turn, the latest first. Those that are still
@@ -60,4 +59,8 @@ public sealed class ServiceQueries
         ActivityRecord record = campaign.Activities[call.Index];
         return (campaign.OrderOf(call.Index, record.Attempt.Next, _ledger.View), record.Outputs);
     }
+
+    private bool IsOpen(RunOrder order, AgentId agent) => _ledger.Find(order.Activity.Campaign) is { } campaign
+        && campaign.Activities[order.Activity.Index].Holder.Agent == agent
+        && _ledger.OpenRunOf(campaign, order.Activity.Index) == order.Attempt;
 }

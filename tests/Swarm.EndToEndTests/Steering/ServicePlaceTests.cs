@@ -53,6 +53,34 @@ public sealed class ServicePlaceTests(TestPrograms programs, ITestOutputHelper o
         Assert.Equal(["made", "waiting"], _swarm.Executions());
     }
 
+    [RequiresTool("nats-server", "python3")]
+    public async Task A_worker_that_returns_after_its_lease_delivers_the_measurement()
+    {
+        await _swarm.AddAsync("a", "--set", "workers.only=true", "--set", "workers.timeout=6s");
+        (await _swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        await using ChildProgram worker =
+            _swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
+        ServiceTests.WriteCounter(_swarm);
+        string go = _swarm.Home.File("go");
+        Task<CommandResult> run = RunAsync(_swarm.Home, $$"""
+            var scope = c.Service("scope").Python("counter.py:Counter", 1).Stateless()
+                .Configure(a => a.Lease(TimeSpan.FromSeconds(2)));
+            await c.Step("wait").Call(scope, "wait", "{{go}}").AtMostOnce();
+            """);
+        await Until.HoldsAsync(() => run.IsCompleted || _swarm.Executions().Contains("waiting"), Limit, "it runs");
+
+        Signals.Stop(worker.ProcessId);
+        File.WriteAllText(go, "");
+        await Until.HoldsAsync(
+            async () => (await _swarm.RunAsync("activity", "show", "last/scope")).Output.Contains("return in time"),
+            Limit,
+            "the lease has ended");
+        Signals.Continue(worker.ProcessId);
+
+        (await run).AssertSuccess();
+        Assert.Equal(["made", "waiting"], _swarm.Executions());
+    }
+
     [RequiresTool("nats-server", "python3", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task In_a_Slurm_job_it_is_rebuilt_in_the_next_job()
     {

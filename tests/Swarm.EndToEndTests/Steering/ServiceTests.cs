@@ -8,7 +8,8 @@ namespace Swarm.EndToEndTests.Steering;
 /// <summary>An object stays alive between steps, and its state is never silently reset.</summary>
 [Trait("Tier", "Full")]
 [Trait("Run", "CI")]
-public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
+public sealed class ServiceTests(SoloSwarm solo, TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<SoloSwarm>, IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
     public async Task A_CSharp_object_gets_its_calls_in_the_order_of_the_program()
@@ -87,8 +88,9 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
     [RequiresTool("nats-server", "python3")]
     public async Task After_twenty_kills_a_replayable_service_has_its_state_and_no_exposure_is_repeated()
     {
-        TestSwarm swarm = await UseCounterAsync();
-        CommandResult run = await RunAsync(swarm.Home, """
+        await using TestSwarm swarm = WriteCounter(await TestSwarm.StartAsync(programs, output, "a"));
+        string gate = swarm.Home.File("gate");
+        Task<CommandResult> running = RunAsync(swarm.Home, $$"""
             var brain = c.Service("brain").Python("counter.py:Counter", 0).Replayable();
             var scope = c.Service("scope").Python("counter.py:Counter", 0).Stateless();
             for (int i = 1; i <= 20; i++)
@@ -96,7 +98,8 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
                 var frame = c.Step("measure", i).Call<double[]>(scope, "expose", i).AtMostOnce();
                 c.Step("learn", i).Call(brain, "learn", frame);
                 int process = await c.Step("process", i).Call<int>(i % 4 == 0 ? scope : brain, "process").ReadOnly();
-                await c.Step("kill", i).Run("kill", "-9", process);
+                if (i % 6 == 1) await c.Step("wait", i).Call<int?>(brain, "pause", "{{gate}}" + i).ReadOnly();
+                else await c.Step("kill", i).Run("kill", "-9", process);
             }
 
             try { await c.Step("spoil").Call(brain, "spoil"); }
@@ -104,6 +107,22 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
             Console.WriteLine($"= {await c.Step("total").Call<double>(brain, "total")}");
             """);
 
+        // In these rounds the agent dies, and every second time its whole host.
+        foreach (int round in new[] { 1, 7, 13, 19 })
+        {
+            string file = $"{gate}{round}";
+            await Until.HoldsAsync(() => File.Exists($"{file}.pid") || running.IsCompleted, Limit, "the call runs");
+            await (round % 12 == 1 ? swarm.Founder.KillAsync() : swarm.Founder.KillHostAsync());
+            if (round % 12 != 1)
+            {
+                Signals.Kill(int.Parse(File.ReadAllText($"{file}.pid")));
+            }
+
+            File.WriteAllText(file, "");
+            await swarm.Founder.StartAsync();
+        }
+
+        CommandResult run = await running;
         Assert.Equal(["= 210"], LinesOf(run.AssertSuccess()));
         Assert.Equal(
             Enumerable.Range(1, 20).Select(i => $"exposed {i}"),
@@ -246,6 +265,7 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         Assert.Equal(["= 45"], LinesOf(run.AssertSuccess()));
         Assert.Equal(["made", "made", "made"], swarm.Executions());
+        Assert.DoesNotContain("signal 9", run.Error);
         Assert.Contains("MiB", (await swarm.RunAsync("activity", "show", "last/total")).Output);
     }
 
@@ -294,6 +314,10 @@ public sealed class ServiceTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
                         print("still waiting")
                         time.sleep(0.05)
                     self.total += 1
+                def pause(self, path):
+                    with open(path + ".new", "w") as file: file.write(str(os.getpid()))
+                    os.rename(path + ".new", path + ".pid")
+                    while not os.path.exists(path): time.sleep(0.05)
                 def jam(self, path):
                     self.wait(path)
                     raise ValueError()

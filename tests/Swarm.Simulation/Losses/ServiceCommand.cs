@@ -1,3 +1,4 @@
+using Swarm.Core.Messages;
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Scenarios;
@@ -17,6 +18,7 @@ public sealed class ServiceCommand
         ["ahead"] = one => one.Ahead(),
         ["undone"] = one => one.Undone(),
         ["freed"] = one => one.Freed(),
+        ["drained"] = one => one.Drained(),
         ["lost"] = one => one.Lost(),
         ["moved"] = one => one.Moved(),
     };
@@ -152,6 +154,21 @@ public sealed class ServiceCommand
         program.Add(Call("call"), Step("end", 0.1) with { Service = new("brain", ServiceRole.End, 0) });
         program.Add(Step("after", 0.1) with { Placement = host });
         program.Expect(("brain", Completed), ("after", Completed));
+    }
+
+    private void Drained()
+    {
+        SimProgram program = Open(ServiceRecovery.Restart);
+        ActivitySpec once = Call("first", seconds: 20, ServiceRecovery.Restart) with { StartsOnce = true };
+        program.Add(once, once with { Name = "second" });
+        SimAgent host = World.Agents.First(agent => agent.Id == program.Campaign.Activity(0).Agent);
+        host.Process!.Post(new AgentInput.Operator(OperatorCommand.Drain));
+        _simulator.Rest(5_000_000);
+        program.Require(program.AttemptOf("brain") == Attempt.First, "a service is moved in the middle of a call");
+
+        _simulator.Rest(60_000_000);
+        program.Expect(("first", Completed), ("second", Completed));
+        program.Require(program.Campaign.Activity(2).Agent != host.Id, "a draining agent has begun a call");
     }
 
     private void Lost()

@@ -178,8 +178,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         ServeProgram = ServeProgram,
         QueryServices = QueryServices,
-        FindService = order => _runs.GetValueOrDefault((order.Activity, order.Attempt)) is { } run
-            ? run.Lease?.Service ?? new LocalService(run.Scope.Workspace) : null,
+        FindAttempt = order => _runs.GetValueOrDefault((order.Activity, order.Attempt))?.Scope,
         Stopping = _stopToken,
     };
 
@@ -191,6 +190,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),
         };
+        state.Scope.Service = order.Spec.Service is not { IsHost: true } ? null
+            : state.Lease?.Service ?? new LocalService(state.Scope.Workspace);
         _earlier.End(order.Activity, order.Attempt);
         IWorkerLease? place = state.Scope.Adopted?.End is null ? state.Lease : null;
         AttemptRun run = new(state.Scope, _checker, place, _prefetcher.Take(order.Activity, order.Attempt));
@@ -536,6 +537,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             && order.Inputs.GetValueOrDefault(missed) is { Holder.IsSite: false })
         {
             state.Lost = await FindLostInputs(order, missed, state.Interruption);
+        }
+
+        if (outcome is ActivityOutcome.Failed && state.Scope.EndedFor is { } why)
+        {
+            return new ActivityOutcome.Released(ErrorCode.Draining, why);
         }
 
         // The message quotes the program's last output, and goes into the log and into reports.

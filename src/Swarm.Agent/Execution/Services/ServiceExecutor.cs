@@ -76,10 +76,10 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
         if (outcome.Code == ErrorCode.TimedOut)
         {
             // Nothing else can interrupt a method.
-            await service.KillAsync(cancellationToken);
+            await service.KillAsync("it was ended, because a call had passed its time limit", cancellationToken);
         }
 
-        return programs.IsLost ? new(staged, Lost("has ended during the call"))
+        return programs.IsLost ? new(staged, Lost("was lost during the call"))
             : session.Evaluate(outcome with { Notice = _warnings.FirstOrDefault("") }, staged, programs);
     }
 
@@ -120,7 +120,7 @@ internal sealed class ServiceExecutor(AttemptScope attempt, PluginSession sessio
             cancellationToken);
         if (changed >= 0 && missing.FirstOrDefault(-1) != changed)
         {
-            await service.KillAsync(cancellationToken);
+            await service.KillAsync("it is rebuilt to undo a call that has not completed", cancellationToken);
             return;
         }
 

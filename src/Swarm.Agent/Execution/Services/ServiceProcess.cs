@@ -14,7 +14,9 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
     internal ServiceTurn Turn => turn;
 
     /// <summary>Null until its attempt has started on this agent, or has been adopted.</summary>
-    internal IServicePlace? Place => call.Services.FindService!(turn.Service);
+    internal IServicePlace? Place => Scope?.Service;
+
+    private AttemptScope? Scope => call.Services.FindAttempt!(turn.Service);
 
     internal static async Task<T> QueryAsync<T>(
         AttemptScope call, Func<ServiceQueries, T> query, CancellationToken cancellationToken) =>
@@ -37,11 +39,13 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
     }
 
     /// <summary>Kills it, and waits until the log no longer gives calls to it.</summary>
-    internal async Task KillAsync(CancellationToken cancellationToken)
+    /// <param name="why">What its history says in place of the signal.</param>
+    internal async Task KillAsync(string why, CancellationToken cancellationToken)
     {
         int tries = 0;
         do
         {
+            Scope?.EndedFor = why;
             await (Place?.KillAsync(cancellationToken) ?? Task.CompletedTask);
         }
         while (await StaysOpenAsync(++tries, cancellationToken));
@@ -50,6 +54,6 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
     private async Task<bool> StaysOpenAsync(int tries, CancellationToken cancellationToken)
     {
         await Task.Delay(s_maxPause * Math.Min(1, tries / 50.0), call.Services.Time, cancellationToken);
-        return await QueryAsync(call, core => core.IsOpen(turn.Service, call.Services.Agent), cancellationToken);
+        return await QueryAsync(call, core => core.MayGoOn(turn.Service, call.Services.Agent), cancellationToken);
     }
 }

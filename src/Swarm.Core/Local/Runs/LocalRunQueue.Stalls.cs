@@ -40,7 +40,7 @@ internal sealed partial class LocalRunQueue
         ActivityId activity = run.Order.Activity;
         CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
         return now.Since(run.Since) > CoreSettings.LongMicros
-            && state.Ledger.MayGiveBack(campaign, activity.Index)
+            && run.Order.Spec.Service is not { IsCall: true } && state.Ledger.MayGiveBack(campaign, activity.Index)
             && workers.SuitsAgent(activity, run.Order.Spec)
             && EligibleMembers.Others(campaign, activity.Index, state.View, state.Ledger.Silent)
                 .Any(other => other.Agent != self);

@@ -17,7 +17,7 @@ internal sealed class Preemption
             CampaignRecord campaign = ledger.Find(activity.Campaign)!;
             if (state != ActivityState.Assigned && campaign.HasControls
                 && campaign.Spec(activity.Index).CanContinueElsewhere
-                && !campaign.IsReuseCheck(activity.Index)
+                && !campaign.IsReuseCheck(activity.Index) && !runs.IsInCall(activity)
                 && held.Add((activity, attempt)) && !_preempted.Contains((activity, attempt)))
             {
                 outbox.Add(new Effect.Preempt(activity, attempt));
