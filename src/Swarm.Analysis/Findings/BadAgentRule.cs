@@ -35,7 +35,7 @@ internal static class BadAgentRule
         // An activity that fails on several agents and never succeeds says nothing about any of them.
         Setback[] failures =
         [
-            .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null
+            .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null && !one.Activity.Definition.IsService
                 && one.Activity.Code != ErrorCode.Quarantined && one.Cause.Rule != FailureRule.WorkerLost
                 && one.Cause.Rule != FailureRule.Outlasted && one.Code != ErrorCode.WaitExpired
                 && (one.Activity.State == ActivityState.Completed

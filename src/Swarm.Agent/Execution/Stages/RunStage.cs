@@ -68,9 +68,11 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
 
         CheckpointFiles files = attempt.CheckpointFilesIn(attempt.Workspace, attempt.Watch);
         (bool isSaved, string text) = await attempt.Checkpointer.SaveLastAsync(files, outcome, isStopping);
-        string note = $"; {text}";
+
+        // The log has the state of a service, which needs no checkpoint.
+        string note = isSaved || attempt.Spec.Service is null ? $"; {text}" : "";
         if (isSaved && attempt.Spec.Retries == 0 && outcome is ActivityOutcome.Failed { Code: var code }
-            && !code.IsInfrastructure())
+            && !code.IsInfrastructure() && code != ErrorCode.Canceled)
         {
             note += PegasusTerms.For(attempt.Order.Graph, ", and with .Retry(n) it would continue from there");
         }

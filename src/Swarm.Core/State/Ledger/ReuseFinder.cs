@@ -290,7 +290,8 @@ internal sealed class ReuseFinder(
 
         if (spec.Service is { IsCall: true } use && !HasSameState(campaign, use, earlier))
         {
-            return $"its service '{Printable.Of(use.Name)}' has changed, or an earlier call of it ran again";
+            return $"its service '{Printable.Of(use.Name)}' or a file that it names has changed, or an earlier "
+                + "call of it ran again";
         }
 
         return campaign.Program is { } program && program.NewEffects.TryGetValue(earlier.Graph.Id, out var effect)
