@@ -178,7 +178,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     {
         ServeProgram = ServeProgram,
         QueryServices = QueryServices,
-        FindAttempt = order => _runs.GetValueOrDefault((order.Activity, order.Attempt))?.Scope,
+        FindService = order => _runs.GetValueOrDefault((order.Activity, order.Attempt))?.Service,
         Stopping = _stopToken,
     };
 
@@ -190,8 +190,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),
         };
-        state.Scope.Service = order.Spec.Service is not { IsHost: true } ? null
-            : state.Lease?.Service ?? new LocalService(state.Scope.Workspace);
+        state.Service = order.Spec.Service is not { IsHost: true } ? null
+            : new(state.Lease?.Service ?? new LocalService(state.Scope.Workspace));
         _earlier.End(order.Activity, order.Attempt);
         IWorkerLease? place = state.Scope.Adopted?.End is null ? state.Lease : null;
         AttemptRun run = new(state.Scope, _checker, place, _prefetcher.Take(order.Activity, order.Attempt));
@@ -539,7 +539,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             state.Lost = await FindLostInputs(order, missed, state.Interruption);
         }
 
-        if (outcome is ActivityOutcome.Failed && state.Scope.EndedFor is { } why)
+        if (outcome is ActivityOutcome.Failed && state.Service?.EndedFor is { } why)
         {
             return new ActivityOutcome.Released(ErrorCode.Draining, why);
         }

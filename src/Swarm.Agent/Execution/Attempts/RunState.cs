@@ -28,6 +28,9 @@ internal sealed class RunState : IDisposable
     /// <summary>Its hold on a worker; null if it has none, or if that has left.</summary>
     internal IWorkerLease? Lease { get; init; }
 
+    /// <summary>Null unless it is the process of a service.</summary>
+    internal RunningService? Service { get; set; }
+
     /// <summary>What its pipeline has returned; null until then.</summary>
     internal AttemptResult? Result { get; set; }
 

@@ -86,12 +86,6 @@ internal sealed class AttemptScope
     /// <summary>Its programs; null until they are set up, and if they run on another host.</summary>
     internal ISampledPrograms? Sampled { get; private set; }
 
-    /// <summary>Reaches its process if it is a service; else null.</summary>
-    internal IServicePlace? Service { get; set; }
-
-    /// <summary>Why a call has killed that process, which is then no failure; null if none has.</summary>
-    internal string? EndedFor { get; set; }
-
     internal void SetSampled(ISampledPrograms programs) => Sampled = programs;
 
     internal void SetPlace(string place) => Place = place;

@@ -49,8 +49,8 @@ internal sealed record AttemptServices(
     /// <summary>Asks the core about services; null if there is no core.</summary>
     internal Func<Func<ServiceQueries, object?>, CancellationToken, Task<object?>>? QueryServices { get; init; }
 
-    /// <summary>Finds another attempt, or null if this process does not run that.</summary>
-    internal Func<RunOrder, AttemptScope?>? FindAttempt { get; init; }
+    /// <summary>Finds an attempt of a service, or null if this process does not run that.</summary>
+    internal Func<RunOrder, RunningService?>? FindService { get; init; }
 
     /// <summary>Canceled when the agent's process stops.</summary>
     internal CancellationToken Stopping { get; init; }

@@ -14,9 +14,9 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
     internal ServiceTurn Turn => turn;
 
     /// <summary>Null until its attempt has started on this agent, or has been adopted.</summary>
-    internal IServicePlace? Place => Scope?.Service;
+    internal IServicePlace? Place => Running?.Place;
 
-    private AttemptScope? Scope => call.Services.FindAttempt!(turn.Service);
+    private RunningService? Running => call.Services.FindService!(turn.Service);
 
     internal static async Task<T> QueryAsync<T>(
         AttemptScope call, Func<ServiceQueries, T> query, CancellationToken cancellationToken) =>
@@ -45,7 +45,7 @@ internal sealed class ServiceProcess(AttemptScope call, ServiceTurn turn)
         int tries = 0;
         do
         {
-            Scope?.EndedFor = why;
+            Running?.EndedFor = why;
             await (Place?.KillAsync(cancellationToken) ?? Task.CompletedTask);
         }
         while (await StaysOpenAsync(++tries, cancellationToken));
